@@ -1317,10 +1317,13 @@ class Events(Case):
             self.skipTest("a handler in Java returns nothing")
         self.write(*values)
         calls, do = [], self.do
+        deliveries = self.deliveries = {}
 
         class Function(http.server.BaseHTTPRequestHandler):
             def do_POST(self):
                 event = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                for record in itertools.chain(*event["records"].values()):
+                    deliveries[values[record["offset"]]] = record.get("deliveryCount")
                 results = {} if calls else {"busy": {"statusCode": 429, "headers": {"Retry-After": "1"}}}
                 result = do("event", event=event, results=results, brief=True)
                 calls.append([row[2] for row in result["seen"]])
@@ -1358,6 +1361,7 @@ class Events(Case):
         calls = self.calls_around_a_pause(path + "/function", ["a", "fail", "b", "busy", "c"], 3, concurrency=1)
 
         self.assertEqual(calls, [["a", "fail", "b", "busy"], ["busy", "c", "fail"]])
+        self.assertEqual(self.deliveries, {"a": 1, "fail": 2, "b": 1, "busy": 1, "c": 1})
 
     def test_other_event_is_an_error(self):
         self.fails("has no records", "event", event={"Records": []})

@@ -21,7 +21,12 @@ interface EventRecord {
 }
 
 interface EventAnswer {
-  batchItemFailures: { itemIdentifier: { partition: string; offset: number }; reason: string; reject?: true }[];
+  batchItemFailures: {
+    itemIdentifier: { partition: string; offset: number };
+    reason: string;
+    reject?: true;
+    tried?: true;
+  }[];
   othersHandled?: true;
   statusCode?: number;
   headers?: Record<string, string>;
@@ -70,6 +75,7 @@ export function onRecords<V = unknown>(
         const left = batch
           .slice(index)
           .map((each) => ({ itemIdentifier: each.itemIdentifier, reason: "not handled yet" }));
+        batchItemFailures.forEach((failed) => (failed.tried = true));
         return batchItemFailures.length
           ? { ...pause, batchItemFailures: [...batchItemFailures, ...left], othersHandled: true }
           : { ...pause, batchItemFailures: left.slice(0, 1) };

@@ -45,7 +45,7 @@ def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = Fa
             if pause := pause_in(result, record):
                 if not failures:
                     return {**pause, "batchItemFailures": [entry]}
-                left = [*failures, entry, *(later for later, _ in untried)]
+                left = [*({**failed, "tried": True} for failed in failures), entry, *(later for later, _ in untried)]
                 return {**pause, "batchItemFailures": left, "othersHandled": True}
             warn_of_error(result, record)
         return {"batchItemFailures": failures, "othersHandled": True} if failures else {"batchItemFailures": []}

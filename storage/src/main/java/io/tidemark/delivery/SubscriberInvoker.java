@@ -36,6 +36,11 @@ public interface SubscriberInvoker {
             return false;
         }
 
+        /** Returns the failure that a queue counts for the record with this index. */
+        default Optional<Failed> failureOf(int index) {
+            return Optional.empty();
+        }
+
         /** The function has handled all records. */
         record Handled() implements Answer {}
 
@@ -76,6 +81,11 @@ public interface SubscriberInvoker {
                 return onlyFailed.isEmpty() ? index >= firstFailed.orElse(0) : onlyFailed.contains(index);
             }
 
+            @Override
+            public Optional<Failed> failureOf(int index) {
+                return includes(index) ? Optional.of(this) : Optional.empty();
+            }
+
             public String reasonOf(int index) {
                 return reasons.getOrDefault(index, error);
             }
@@ -88,9 +98,15 @@ public interface SubscriberInvoker {
          * @param retryAfter the pause that the function asks for, cut to 15 minutes; zero if it names none
          * @param mayTakeOthers whether the refusal may be meant for one of the records, and not for each call
          * @param handled the indexes of the records that the function has handled before it asked for the pause; never all
+         * @param tried the records that have failed before that. A subscription sends them again, like untried ones.
          */
         record Unavailable(
-                String error, boolean mayRun, Duration retryAfter, boolean mayTakeOthers, Set<Integer> handled)
+                String error,
+                boolean mayRun,
+                Duration retryAfter,
+                boolean mayTakeOthers,
+                Set<Integer> handled,
+                Optional<Failed> tried)
                 implements Answer {
             private static final Duration LONGEST_PAUSE = Duration.ofMinutes(15);
 
@@ -98,6 +114,11 @@ public interface SubscriberInvoker {
                 retryAfter = retryAfter.isNegative() ? Duration.ZERO : retryAfter;
                 retryAfter = retryAfter.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : retryAfter;
                 handled = Set.copyOf(handled);
+            }
+
+            public Unavailable(
+                    String error, boolean mayRun, Duration retryAfter, boolean mayTakeOthers, Set<Integer> handled) {
+                this(error, mayRun, retryAfter, mayTakeOthers, handled, Optional.empty());
             }
 
             public Unavailable(String error, boolean mayRun, Duration retryAfter, boolean mayTakeOthers) {
@@ -108,7 +129,21 @@ public interface SubscriberInvoker {
                 this(error, mayRun, Duration.ZERO, false);
             }
 
-            /** Returns the index of the first record that must come again. */
+            @Override
+            public Optional<Failed> failureOf(int index) {
+                return tried.flatMap(failed -> failed.failureOf(index));
+            }
+
+            public boolean isHandledOrFailed(int index) {
+                return handled.contains(index) || failureOf(index).isPresent();
+            }
+
+            public int firstUntried() {
+                return (int) IntStream.iterate(0, this::isHandledOrFailed, index -> index + 1)
+                        .count();
+            }
+
+            /** Returns the index of the first record that a subscription must send again. */
             public int firstLeft() {
                 return (int) IntStream.iterate(0, handled::contains, index -> index + 1)
                         .count();

@@ -55,8 +55,9 @@ record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRe
     }
 
     private String advice(Call call, Answer.Unavailable refusal) {
-        if (call instanceof Letters letters && !call.sent().isEmpty()) {
-            DeliveredRecord first = call.sent().get(refusal.firstLeft());
+        if (call instanceof Letters letters
+                && refusal.firstUntried() < call.sent().size()) {
+            DeliveredRecord first = call.sent().get(refusal.firstUntried());
             String place = "offset " + first.sourceOffset() + " of " + first.source() + ".";
             return (letters.isRefusedAlone(refusal)
                             ? ". The redrive has made a new letter for "

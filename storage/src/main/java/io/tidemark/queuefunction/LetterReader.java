@@ -89,7 +89,7 @@ final class LetterReader {
         /** Returns of how many letters the answer says whether they have failed. */
         private int settled(Answer answer) {
             if (answer instanceof Answer.Unavailable refusal) {
-                return isRefusedAlone(answer) ? 1 : refusal.firstLeft();
+                return isRefusedAlone(answer) ? 1 : refusal.firstUntried();
             }
             return answer instanceof Answer.Failed failed && failed.onlyFailed().isEmpty() && sent.size() > 1
                     ? failed.firstFailed().map(index -> index + 1).orElse(0)
@@ -108,8 +108,10 @@ final class LetterReader {
                 DeadLetter letter = letters.get(i);
                 if (sent.isEmpty() || isRefusedAlone(answer)) {
                     again.put(letter.stored().offset(), letter.copy(nowMs));
-                } else if (answer instanceof Answer.Failed failed && failed.includes(i)) {
-                    again.put(letter.stored().offset(), letter.failedAgain(failed.reasonOf(i), nowMs));
+                } else if (answer.failureOf(i).isPresent()) {
+                    again.put(
+                            letter.stored().offset(),
+                            letter.failedAgain(answer.failureOf(i).get().reasonOf(i), nowMs));
                 }
             }
             return again;

@@ -63,8 +63,7 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
         Map<Verdict, Set<Long>> offsets = new LinkedHashMap<>();
         for (int i = 0; i < sent.size(); i++) {
             long offset = sent.get(i).sourceOffset();
-            if (answer instanceof Answer.Unavailable refusal
-                    && !refusal.handled().contains(i)) {
+            if (answer instanceof Answer.Unavailable refusal && !refusal.isHandledOrFailed(i)) {
                 returned.add(offset);
             } else {
                 offsets.computeIfAbsent(verdict(answer, i), first -> new HashSet<>())
@@ -79,10 +78,9 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
     }
 
     private static Verdict verdict(Answer answer, int index) {
-        if (answer instanceof Answer.Failed failed && failed.includes(index)) {
-            return new Verdict(
-                    failed.rejected().contains(index) ? REJECT : RELEASE, Optional.of(failed.reasonOf(index)));
-        }
-        return new Verdict(ACCEPT, Optional.empty());
+        return answer.failureOf(index)
+                .map(failed -> new Verdict(
+                        failed.rejected().contains(index) ? REJECT : RELEASE, Optional.of(failed.reasonOf(index))))
+                .orElse(new Verdict(ACCEPT, Optional.empty()));
     }
 }

@@ -231,6 +231,30 @@ final class RedriveTest {
         assertThat(newLetters(12)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 2", "true, 4", "false, 2", "false, 4"})
+    void recordThatIsRejectedBeforeAPauseDoesNotComeAgain(boolean isRedrive, int count) {
+        Answer.Failed rejected = new Answer.Failed(Optional.of(0), "no address", Set.of(0), Map.of(), Set.of(0), false);
+        Answer pause =
+                new Answer.Unavailable("429", false, Duration.ofSeconds(3), false, Set.of(1), Optional.of(rejected));
+        if (isRedrive) {
+            appendLetters(jobs(count));
+            env.answer(call -> env.calls.size() == 1 ? pause : HANDLED);
+            redrive();
+        } else {
+            env.answer(call -> env.calls.size() == 1 ? pause : HANDLED);
+
+            env.append(0, jobs(count));
+            env.setFunction(1, 10);
+        }
+
+        env.seconds(30);
+
+        assertThat(env.values().stream().skip(1).flatMap(List::stream))
+                .containsExactlyElementsOf(List.of(jobs(count)).subList(2, count));
+        assertThat(newLetters(isRedrive ? count : 0)).containsExactly("0");
+    }
+
     @Test
     void redriveThatIsRefusedInTheMiddleOfItsBatchAdvancesWithSmallerOnes() {
         appendLetters(jobs(12));

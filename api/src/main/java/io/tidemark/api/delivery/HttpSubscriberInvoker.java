@@ -9,7 +9,6 @@ import java.net.SocketException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,7 +120,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             ClassicHttpResponse response = http().executeOpen(url.get().host(), request, null);
             isAnswered = true;
             Answer answer = answer(function, response, records);
-            return answer instanceof Answer.Failed failed ? withoutSecrets(function, failed) : answer;
+            return answer instanceof Answer.Failed failed ? UrlSecrets.hideIn(function, failed) : answer;
         } catch (IOException | RuntimeException e) {
             // A call that is cancelled while it takes its connection can throw anything.
             if (e instanceof RuntimeException unexpected && !request.isCancelled()) {
@@ -174,19 +173,6 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         }
         String error = "the connection ended without an answer; let the function answer 500 when it fails";
         return new Answer.Failed(Optional.empty(), error, Set.of(), Map.of(), Set.of(), /* mayRun= */ true);
-    }
-
-    /** The errors go into dead letters and the log, whose readers may not see all of the URL. */
-    private static Answer withoutSecrets(String function, Answer.Failed failed) {
-        Map<Integer, String> reasons = new HashMap<>(failed.reasons());
-        reasons.replaceAll((index, reason) -> UrlSecrets.hideInError(function, reason));
-        return new Answer.Failed(
-                failed.firstFailed(),
-                UrlSecrets.hideInError(function, failed.error()),
-                failed.onlyFailed(),
-                reasons,
-                failed.rejected(),
-                failed.mayRun());
     }
 
     /** Cancels all running invocations, and rejects new ones. */

@@ -215,7 +215,21 @@ public final class LambdaKafkaEventCodec {
                 .filter(i -> !left.includes(i))
                 .boxed()
                 .collect(Collectors.toSet());
-        return Optional.of(new Answer.Unavailable(error, false, pause, false, handled));
+        return Optional.of(new Answer.Unavailable(error, false, pause, false, handled, tried(function, body, records)));
+    }
+
+    private static Optional<Answer.Failed> tried(String function, byte[] body, List<DeliveredRecord> records) {
+        try {
+            List<JsonNode> entries = tree(body)
+                    .path(FAILURES)
+                    .valueStream()
+                    .filter(entry -> entry.path("tried").booleanValue())
+                    .toList();
+            return failed(entries, /* othersHandled= */ true, records)
+                    .map(failed -> UrlSecrets.hideIn(function, failed));
+        } catch (IOException notJson) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the decoded body of an answer in the style of API Gateway; else an empty text. */
@@ -232,7 +246,7 @@ public final class LambdaKafkaEventCodec {
     }
 
     /** The example comes before the answer, because a stored error is cut. */
-    private static Answer wrongForm(String problem, byte[] body, List<DeliveredRecord> records) {
+    private static Answer.Failed wrongForm(String problem, byte[] body, List<DeliveredRecord> records) {
         DeliveredRecord first = records.get(0);
         return new Answer.Failed(
                 Optional.empty(),
@@ -241,7 +255,8 @@ public final class LambdaKafkaEventCodec {
     }
 
     /** Returns empty unless the list has entries, and each names a record. */
-    private static Optional<Answer> failed(JsonNode failures, boolean othersHandled, List<DeliveredRecord> records) {
+    private static Optional<Answer.Failed> failed(
+            Iterable<JsonNode> failures, boolean othersHandled, List<DeliveredRecord> records) {
         TreeMap<Integer, String> reasons = new TreeMap<>();
         Set<Integer> rejected = new HashSet<>();
         for (JsonNode failure : failures) {

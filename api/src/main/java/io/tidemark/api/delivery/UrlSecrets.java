@@ -1,5 +1,8 @@
 package io.tidemark.api.delivery;
 
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Hides the parts of a subscriber's URL that can be secret: the user with the password, the query and the fragment. */
@@ -17,6 +20,19 @@ public final class UrlSecrets {
     /** @param text a URL, or an error that may quote a URL or its path. An ARN stays as it is. */
     public static String hide(String text) {
         return QUERY.matcher(LOGIN.matcher(text).replaceAll("***")).replaceAll("$1***");
+    }
+
+    /** The errors go into dead letters and the log, whose readers may not see all of the URL. */
+    static Answer.Failed hideIn(String function, Answer.Failed failed) {
+        Map<Integer, String> reasons = new HashMap<>(failed.reasons());
+        reasons.replaceAll((index, reason) -> hideInError(function, reason));
+        return new Answer.Failed(
+                failed.firstFailed(),
+                hideInError(function, failed.error()),
+                failed.onlyFailed(),
+                reasons,
+                failed.rejected(),
+                failed.mayRun());
     }
 
     /** Returns a function's error without the secrets of its URL. If the URL has none, the error stays as it is. */

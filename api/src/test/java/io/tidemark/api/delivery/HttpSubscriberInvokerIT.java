@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@link HttpSubscriberInvoker} interprets the responses of a real HTTP server. */
 class HttpSubscriberInvokerIT {
@@ -353,6 +354,20 @@ class HttpSubscriberInvokerIT {
         assertThat(new TreeSet<>(refusal.handled())).hasToString(handled);
         assertThat(refusal.retryAfter()).hasSeconds(status == 404 ? 0 : 7);
         assertThat(refusal.error()).contains("HTTP status " + status).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rejectionBeforeAPauseCountsOnlyIfItsRecordWasTried(boolean tried) throws IOException {
+        String body = """
+                {"batchItemFailures": [{"itemIdentifier": {"partition": "orders-0", "offset": %d},
+                  "reason": "no /?sig=secret", "reject": true, "tried": %b}]}""".formatted(RECORDS.get(0).sourceOffset(), tried);
+
+        Answer answer = invoker.call(serve(429, "Retry-After: 7", body) + "?sig=secret", RECORDS);
+
+        assertThat(((Answer.Unavailable) answer).firstLeft()).isZero();
+        assertThat(answer.failureOf(0).map(failed -> failed.rejected() + failed.reasonOf(0)))
+                .isEqualTo(tried ? Optional.of("[0]no /?***") : Optional.empty());
     }
 
     @ParameterizedTest
