@@ -123,6 +123,7 @@ final class RequestCostTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void averageAppendCostsAtMostThreeWriteUnitsWithManyShortLivedProducers() {
         Duration betweenStarts = Duration.ofHours(1).dividedBy(1_000);
         int appendsBetweenStarts = 20;

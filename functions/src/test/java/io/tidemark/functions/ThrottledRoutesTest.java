@@ -3,6 +3,7 @@ package io.tidemark.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
@@ -167,6 +168,7 @@ final class ThrottledRoutesTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void oneThrottledStoreCallChangesNoAnswer() {
         Run undisturbed = new Run(0);
         assertThat(undisturbed.answers)

@@ -4,6 +4,7 @@ import static io.tidemark.maintenance.SharedObjectEnvironment.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.layout.SweepClaim;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
@@ -78,6 +79,7 @@ final class MaintenanceOfYoungTableTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void dayOfSmallWritesIsMergedAndSweptInOneRunWithoutThrottling() {
         Installation day = new Installation(SMALL, DAY_OF_WRITES);
 

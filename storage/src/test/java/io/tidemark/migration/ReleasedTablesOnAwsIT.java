@@ -2,9 +2,9 @@ package io.tidemark.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.store.ObjectStore;
-import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -14,10 +14,9 @@ import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies the items and objects that the releases have written to a table and a bucket, and migrates them there. */
 @NeedsAws
@@ -25,13 +24,9 @@ class ReleasedTablesOnAwsIT {
     @TempDir
     Path directory;
 
-    /** The emulator is slow, so the short run has only the last migration. */
-    static IntStream layouts() {
-        return IntStream.rangeClosed(SeededTestRunner.size(4, 1), SeededTestRunner.size(4, 5));
-    }
-
     @ParameterizedTest
-    @MethodSource("layouts")
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @Nightly
     void migratedTableAnswersLikeItsReleaseAndWorkGoesOn(int layout) throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(layout, directory);
         try (AwsStores stores = AwsTestEndpoint.open(AwsTestEndpoint.newStores());

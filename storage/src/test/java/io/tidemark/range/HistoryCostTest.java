@@ -3,6 +3,7 @@ package io.tidemark.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.metered.StoreUsage;
 import java.util.Optional;
@@ -30,6 +31,7 @@ final class HistoryCostTest {
     }
 
     @Test
+    @Nightly
     void millionMergedRecords() {
         for (long first = 0; first < 1_000_000; first += 1_000) {
             log.append(0, RECORD_BYTES, LongStream.range(first, first + 1_000).toArray());

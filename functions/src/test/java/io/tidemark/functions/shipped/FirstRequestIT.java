@@ -10,6 +10,7 @@ import static io.tidemark.functions.shipped.TestGatewayEvent.post;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Nightly;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.api.route.RouteTable;
@@ -131,6 +132,7 @@ class FirstRequestIT {
     }
 
     @Test
+    @Nightly
     void wakeAndDeliverLoadFewClassesForSubscriptionsAndQueues() throws IOException, InterruptedException {
         Topic topic = fill("subscribed", 2);
         JsonNode ofSubscription = sample.subscribe(topic);
@@ -148,6 +150,7 @@ class FirstRequestIT {
     }
 
     @Test
+    @Nightly
     void mergeCompactionAndKeyIndexLoadFewClasses() throws IOException, InterruptedException {
         // The segment needs two parts.
         sample.fill("due", 20, batch -> batch % 2 == 0 ? 2 : 3_200);

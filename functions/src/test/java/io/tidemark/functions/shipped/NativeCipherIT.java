@@ -3,6 +3,7 @@ package io.tidemark.functions.shipped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.aws.NeedsAws;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts the deployment package with its native cipher, without it, and with one that cannot load. */
 @NeedsAws
@@ -27,8 +28,12 @@ class NativeCipherIT {
         MISSING
     }
 
+    static List<Library> libraries() {
+        return SeededTestRunner.THOROUGH ? List.of(Library.values()) : List.of(Library.SOUND, Library.MISSING);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("libraries")
     void functionReadsWithTlsAndLeavesNoFileBehind(Library library) throws IOException, InterruptedException {
         DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"));
         boolean isBroken = breakJars(shipped, library);

@@ -3,6 +3,7 @@ package io.tidemark.cli.manage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.server.LocalServer;
 import io.tidemark.server.ServerOptions;
@@ -122,6 +123,7 @@ final class QuotasCommandIT {
 
     @Test
     @Exhaustive
+    @Nightly
     void loadAndReadSlowDownAndLoseNothing(@TempDir Path directory) throws Exception {
         Random random = new Random(1);
         List<String> lines = IntStream.range(0, 12_000)

@@ -53,8 +53,14 @@ public final class StoresWithTlsIT {
     @TempDir
     Path directory;
 
+    @Test
+    void certificatesAndProxiesWorkWithTheNativeCipher() throws IOException {
+        run(NATIVE, Connections.class);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {NATIVE, "SunJCE"})
+    @Nightly
     void certificatesProxiesAndFailedWritesWorkWithEachCipher(String cipher) throws IOException {
         run(cipher, Connections.class, DynamoFaultsIT.class);
     }
