@@ -74,7 +74,10 @@ final class MaintenanceReportBuilder {
     }
 
     synchronized MaintenanceReport build(MaintenanceTimeLimits time, Optional<Duration> sinceLastRun) {
-        Optional<Duration> mergeLag = oldestUnmerged.map(oldest -> Duration.between(oldest, time.start()));
+        // A long run sees pages that were sealed after its start.
+        Optional<Duration> mergeLag = oldestUnmerged
+                .map(oldest -> Duration.between(oldest, time.start()))
+                .map(lag -> lag.isNegative() ? Duration.ZERO : lag);
         return new MaintenanceReport(
                 visited.size(),
                 leftDue + partitionsLeftDue.size() + failures.throttled(),

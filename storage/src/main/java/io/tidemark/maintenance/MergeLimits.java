@@ -14,8 +14,6 @@ record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps, int 
     /** An upload to S3 keeps one part of this size in memory, and a second copy while it sends an object of one part. */
     private static final int UPLOAD_PART_BYTES = 8 << 20;
 
-    private static final int MAX_WINDOW_BYTES = 16 << 20;
-
     /** A decoded reference, with its object id and its offset. */
     private static final int REFERENCE_BYTES = 200;
 
@@ -25,9 +23,9 @@ record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps, int 
         this(memoryBytes, parallel, BYTES_BETWEEN_SWEEPS, LogSegment.MAX_SIZE_BYTES);
     }
 
-    /** Returns the most bytes that a merge downloads at once. */
+    /** Returns the most bytes that a merge downloads at once: 16 MiB, unless memory is scarce. */
     int windowBytes() {
-        return (int) Math.min(MAX_WINDOW_BYTES, memoryBytes / 8);
+        return (int) Math.min(segmentBytes, memoryBytes) / 8;
     }
 
     /**

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
@@ -59,6 +60,9 @@ final class MaintenanceAtScaleTest {
 
         System.out.println(mbPerSecond + " MB/s: " + result);
         assertThat(result.longestWaitMinutes()).isLessThanOrEqualTo(30);
+        assertThat(result.longestRun()).isLessThan(MaintenanceRunner.MAX_RUN_TIME);
+        assertThat(result.largestLag()).as("the alarm").isLessThan(Duration.ofHours(1));
+        assertThat(result.skipped()).isZero();
         assertThat(result.mergedShare()).isGreaterThan(0.9);
         assertThat(result.downloadsPerMergedByte()).isBetween(1.0, 1.2);
         assertThat(result.mostAtOnce()).isLessThanOrEqualTo(Integer.parseInt(row.group(2)));
@@ -76,7 +80,9 @@ final class MaintenanceAtScaleTest {
             double downloadsPerMergedByte,
             int mostAtOnce,
             double functions,
-            long longRuns) {}
+            Duration longestRun,
+            Duration largestLag,
+            long skipped) {}
 
     private static Result simulate(int mbPerSecond, int helpers) throws InterruptedException {
         SweepEnvironment env = new SweepEnvironment(3);
@@ -113,8 +119,9 @@ final class MaintenanceAtScaleTest {
         functions.finish();
 
         assertThat(functions.reports)
-                .allMatch(
-                        report -> report.failed().isEmpty() && report.skipped().isEmpty());
+                .allMatch(report -> report.failed().isEmpty())
+                .noneMatch(report ->
+                        report.lags().merge().filter(Duration::isNegative).isPresent());
         LongSummaryStatistics merged = mergedBatches.get();
         List<Duration> runs =
                 functions.reports.stream().map(MaintenanceReport::elapsed).toList();
@@ -133,6 +140,13 @@ final class MaintenanceAtScaleTest {
                 (double) functions.meter.reading().objectReads().bytes() / (merged.getSum() * BATCH.size()),
                 functions.mostAtOnce,
                 runs.stream().mapToLong(Duration::toSeconds).sum() / (60 * merged.getAverage() / APPENDS_PER_MINUTE),
-                runs.stream().filter(run -> run.toMinutes() >= 10).count());
+                Collections.max(runs),
+                functions.reports.stream()
+                        .flatMap(report -> report.lags().oldestDue().stream())
+                        .max(Duration::compareTo)
+                        .orElseThrow(),
+                functions.reports.stream()
+                        .mapToLong(report -> report.skipped().size())
+                        .sum());
     }
 }
