@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -87,15 +88,22 @@ public final class EraseCommand implements Runnable {
             found.partitions()
                     .keySet()
                     .forEach(partition -> tombstones.put(partition, writeTombstone(api, partition, key)));
-            listing.summarize("Wrote a tombstone to each of these partitions: " + tombstones.keySet() + ".");
+            listing.summarize("Wrote a tombstone to each of these partitions: " + tombstones.keySet()
+                    + ". Readers get the earlier values until compaction removes them.");
             outlook.times(tombstones, Instant.now()).forEach(listing::summarize);
         }
+        listing.summarize(
+                "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
         outlook.copies().forEach(listing::summarize);
     }
 
     private Bytes key() {
         if (text.isPresent() == base64.isPresent()) {
             throw new ParameterException(spec.commandLine(), "give either --key or --key-base64");
+        }
+        if (Stream.of("--key", "--key-base64")
+                .anyMatch(name -> spec.findOption(name).originalStringValues().size() > 1)) {
+            throw new ParameterException(spec.commandLine(), "erase takes one key. Run it once for each");
         }
         try {
             return text.map(Bytes::utf8)

@@ -108,6 +108,7 @@ final class EraseCommandIT {
             compact | -k base64:aw== -y   | 0 | --key=k
             compact | --key-base64 ! -y   | 2 | is not base64
             compact | -y                  | 2 | give either
+            compact | -k j -k k -y        | 2 | takes one key
             delete  | --key k -y          | 1 | is not compacted
             """)
     void nothingIsWrittenWithoutConsentOrMatchOrCompaction(String policy, String options, int status, String message) {
