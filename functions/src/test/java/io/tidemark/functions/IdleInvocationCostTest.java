@@ -15,6 +15,7 @@ import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
 import io.tidemark.group.GroupId;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.maintenance.CapturedLogMessages;
 import io.tidemark.queue.Acknowledgements;
 import io.tidemark.queue.QueueName;
@@ -30,6 +31,8 @@ import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,7 @@ class IdleInvocationCostTest {
     private final ManualClock clock = new ManualClock(TestEnvironment.START.toEpochMilli());
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final List<String> metricLines = new ArrayList<>();
+    private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final HandlerDependencies service = service();
     private final List<HttpEventHandler> handlers = List.of(
             new ProduceHandler(service),
@@ -83,6 +88,22 @@ class IdleInvocationCostTest {
                 logLinesOf(() -> maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1))));
         assertThat(logged).isEmpty();
         assertThat(metricLines).isEmpty();
+    }
+
+    @Test
+    void runThatLeavesOldWorkToOthersSendsItsLag() {
+        TopicName name = new TopicName("orders");
+        PartitionId id = new PartitionId(new TopicId(new UUID(7, 7)), 0);
+        PartitionMaintenanceTask due =
+                PartitionMaintenanceTask.exactly(name, id, clock.instant().minusSeconds(3_600));
+        PartitionMaintenanceTask claim =
+                PartitionMaintenanceTask.exactly(name, id, clock.instant().plusSeconds(60));
+        store.items().put(due.key(), due.encode(), List.of());
+        store.items().put(claim.key(), claim.encodeAsClaim(), List.of());
+
+        new MaintenanceHandler(service).handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
+
+        assertThat(metricLines).singleElement().asString().contains("\"MaintenanceLag\":3600");
     }
 
     /**
@@ -157,7 +178,6 @@ class IdleInvocationCostTest {
     }
 
     private HandlerDependencies service() {
-        EmbeddedStore store = EmbeddedStore.inMemory();
         Tidemark tidemark = new Tidemark(
                 new MeteredObjectStore(store.objects(), meter),
                 new MeteredItemStore(store.items(), meter),

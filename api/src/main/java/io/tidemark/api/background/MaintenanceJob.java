@@ -126,7 +126,13 @@ public final class MaintenanceJob implements Job {
         boolean hasSwept = report.swept()
                 .filter(swept -> !swept.finished() || swept.objectsDeleted() > 0 || swept.queueEntriesRestored() > 0)
                 .isPresent();
-        return !hasCommits && !hasIncidents && !hasSwept && report.heldForTables() == 0;
+        // The alarm must also see old work that other runs have claimed.
+        boolean seesBacklog = report.partitionsVisited() == 0
+                && report.lags()
+                        .oldestDue()
+                        .filter(lag -> lag.compareTo(MaintenanceRunner.MAX_RUN_TIME) > 0)
+                        .isPresent();
+        return !hasCommits && !seesBacklog && !hasIncidents && !hasSwept && report.heldForTables() == 0;
     }
 
     private static Instant deadline(Map<String, Object> event) {
