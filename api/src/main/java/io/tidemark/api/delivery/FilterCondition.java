@@ -68,6 +68,7 @@ sealed interface FilterCondition {
      * @param comparisons the pairs of each of its operators {@code compare}
      * @param machine has the other entries of the list
      * @param affirming has those without {@code anything-but}
+     * @param hidesSurrogates whether both need {@link HiddenSurrogates}
      * @param operators how many entries of the list are operators. They slow each comparison.
      * @param wildcardStates these slow the comparison of each character
      */
@@ -78,6 +79,7 @@ sealed interface FilterCondition {
             List<List<Comparison>> comparisons,
             Machine machine,
             Machine affirming,
+            boolean hidesSurrogates,
             int operators,
             int wildcardStates)
             implements Field {
@@ -118,7 +120,9 @@ sealed interface FilterCondition {
         }
 
         private boolean matches(Machine entries, String value) {
-            return !entries.rulesForEvent(new String[] {FIELD, value}).isEmpty() || isInARange(value);
+            return !entries.rulesForEvent(new String[] {FIELD, hidesSurrogates ? HiddenSurrogates.hide(value) : value})
+                            .isEmpty()
+                    || isInARange(value);
         }
 
         /** Event Ruler finds a number in no range unless a double holds it exactly, which is rare for 19 digits. */
@@ -224,6 +228,7 @@ sealed interface FilterCondition {
                         .toList(),
                 machine,
                 value.valueStream().anyMatch(isNegation) ? machine(value, isComparison.or(isNegation)) : machine,
+                HiddenSurrogates.areNeeded(value),
                 operators(value),
                 wildcardStates(value, machine));
     }
@@ -235,7 +240,8 @@ sealed interface FilterCondition {
             Machine machine = Machine.builder().build();
             // Event Ruler refuses an empty list, and should say so if the user has written one.
             if (!entries.isEmpty() || allowed.isEmpty()) {
-                machine.addRule(Leaf.FIELD, "{\"" + Leaf.FIELD + "\":" + entries + "}");
+                String rule = "{\"" + Leaf.FIELD + "\":" + entries + "}";
+                machine.addRule(Leaf.FIELD, HiddenSurrogates.areNeeded(allowed) ? HiddenSurrogates.hide(rule) : rule);
             }
             return machine;
         } catch (IOException | RuntimeException e) {

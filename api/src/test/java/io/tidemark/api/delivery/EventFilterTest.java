@@ -108,6 +108,23 @@ final class EventFilterTest {
                 .isEqualTo(matches ? Verdict.MATCHES : Verdict.PASSED_OVER);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {'equals-ignore-case':'😀 OK'}                    | [😀 ok]
+        {'equals-ignore-case':'😀 OK'},'😁 ok'             | [😀 ok, 😁 ok]
+        {'prefix':{'equals-ignore-case':'😀'}}            | [😀 ok]
+        {'suffix':{'equals-ignore-case':'😀 OK'}}         | [😀 ok]
+        {'anything-but':{'equals-ignore-case':['😀 OK']}} | [😁 ok, ?? ok]
+        """)
+    void emojiCountsWhereTheCaseIsIgnored(String allowed, String found) {
+        assertThat(Stream.of("😀 ok", "😁 ok", "?? ok")
+                        .filter(text ->
+                                filter("{'value':{'w':[" + allowed + "]}}").test(record("{'w':'" + text + "'}"))
+                                        == Verdict.MATCHES)
+                        .toList())
+                .hasToString(found);
+    }
+
     @Test
     void oneMatchingPatternIsEnough() {
         assertThat(filter("{'key':['x']}", PAID).test(record("{'type':'paid'}")))
