@@ -81,6 +81,13 @@ export function dependsOnFields(typed) {
   return /[=<>]/.test(typed) && (search ?? other) !== undefined;
 }
 
+/** Returns a sentence if a text compares a known field. So its bound is neither a number nor a time. */
+export function unreadBound(text = '', fields = new Map()) {
+  const name = [...fields.keys()].flatMap((path) => [path, nameOf(path)])
+    .find((each) => each && text.includes(each) && new RegExp(String.raw`(?:^|\s)"?${literally(each)}"? ?(?!<>)[<>]=? ?[^\s=]`, 'u').test(text));
+  return name && `This does not compare ${name}. For that, write a number as 1200.5, and a date as 2026-05-20.`;
+}
+
 /** Returns a sentence if the value of a condition is probably not what the user means. */
 export const warning = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_SYNTAX.test(value)
   && `In the condition for ${nameOf(path)}, the value is ${value}. Write "and" between conditions, one of = != < <= > >= in each, `
@@ -114,6 +121,8 @@ export const keyCondition = (key) => `key=${/^[^\s"=\p{C}][^\s\p{C}]*$/u.test(ke
 
 export const quoted = (text) => JSON.stringify(text).replace(/\p{Cc}/gu, (control) => `\\u00${control.charCodeAt(0).toString(16)}`);
 export const textOf = (value) => (isAll(STRING, value) ? JSON.parse(value) : value);
+export const isNumber = (value) => isAll(NUMBER, operand(value));
+export const isTime = (value) => isAll(TIME, textOf(value));
 export const isOrdering = (operator) => /^[<>]/.test(operator);
 
 /** Returns the JSON of a typed value. Beside JSON, this takes `True` and `.5`. */

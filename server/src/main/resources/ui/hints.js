@@ -1,6 +1,6 @@
 /** Says which conditions probably mean something else than the user thinks, and why an answer is empty. The commands do the same, in SearchHints.java. */
 
-import { field, isOrdering, nameOf, operand, quoted, textOf } from './conditions.js';
+import { field, isNumber, isOrdering, isTime, nameOf, operand, quoted, textOf } from './conditions.js';
 import { iso } from './format.js';
 import { nearestName } from './nearest.js';
 import { isObject, newest, sample } from './sample.js';
@@ -30,13 +30,15 @@ export async function hintsFor(topic, range, conditions, hasRecords, signal) {
   const find = (path, allowed, from) => newest(topic, { ...sampled, from: from || sampled.from, filters: `[{${field(path, allowed)}}]` }, 1, signal);
 
   /** Asks the API about the times of the sample. It knows what a schema leaves out of the JSON, or shows as a text. */
-  const finds = async (path, allowed) => (await find(path, allowed, iso(Math.min(...records.map((record) => record.timestamp))))).data.length > 0;
+  const findInSample = (path, allowed) => find(path, allowed, iso(Math.min(...records.map((record) => record.timestamp))));
+  const finds = async (path, allowed) => (await findInSample(path, allowed)).data.length > 0;
 
-  const rules = areMet ? [hiddenField, severalValues, wholePeriod] : [hiddenField, missingField, severalValues, wholePeriod, textField, numberKey];
+  const rules = areMet ? [hiddenField, severalValues, wholePeriod, keptUnread, thousands]
+    : [hiddenField, missingField, severalValues, wholePeriod, keptUnread, thousands, textField, numberKey];
   const hints = new Set();
   for (const condition of records.length ? doubtful : []) {
     for (const rule of rules) {
-      const hint = await rule(condition, { records, fields, conditions, find, finds });
+      const hint = await rule(condition, { records, fields, conditions, find, finds, findInSample, range });
       if (hint) {
         hints.add(hint);
         break;
@@ -86,6 +88,23 @@ async function wholePeriod({ path, operator, value }, { fields, find }) {
     '=': ` does not find the whole ${unit}. Write ${written(path, '>=', period)} and ${written(path, '<', next)}`,
     '!=': ` does not leave out the whole ${unit}. Write ${written(path, '<', period)} or ${written(path, '>=', next)}`,
   }[operator];
+}
+
+const textsAt = (path, fields) => fields.get(path)?.filter((each) => typeof each === 'string') ?? [];
+
+async function keptUnread({ path, operator, value }, { fields, findInSample }) {
+  if (operator !== '!=' || !(isNumber(value) || isTime(value)) || !textsAt(path, fields).length) {
+    return undefined;
+  }
+  // No value is both, so the API goes through the whole sample.
+  const { uncompared } = await findInSample(path, `[{"compare":["=",${operand(value)},"!=",${operand(value)}]}]`);
+  return uncompared && `${written(path, operator, value)} also finds each value that it cannot compare, such as ${quoted(uncompared.example.value)}.`;
+}
+
+function thousands({ path, value }, { fields, range }) {
+  const withPoint = textsAt(path, fields).filter((text) => /^-?\d*\.\d+$/.test(text));
+  return !range.decimal_mark && isNumber(value) && withPoint.length && withPoint.every((text) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(text))
+    && `In ${nameOf(path)}, the point of "${withPoint[0]}" counts as the decimal mark. If it separates thousands, choose the decimal mark "comma".`;
 }
 
 async function missingField({ path }, { fields, finds }) {

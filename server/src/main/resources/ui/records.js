@@ -253,6 +253,7 @@ export class RecordTable {
       .catch(() => []); // the answer stays right without them
     if (!signal.aborted) {
       this.hints.textContent = hints.join('\n');
+      this.search.hinted(hints);
     }
   }
 

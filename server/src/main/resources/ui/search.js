@@ -1,4 +1,4 @@
-import { dependsOnFields, nameOf, parameters, quoted, readSearch, warning } from './conditions.js';
+import { dependsOnFields, isNumber, nameOf, parameters, quoted, readSearch, unreadBound, warning } from './conditions.js';
 import { button, checkbox, h, options, redraw } from './dom.js';
 import { number } from './format.js';
 import { sample } from './sample.js';
@@ -14,6 +14,7 @@ const OLD_API = '. The API is of an older release, so this can miss records: it 
 export class SearchBox {
   #compares = true;
   #examples = {};
+  #hasHint = false;
   #open = new AbortController();
 
   /** @param changed called when the search is another one, but not while the user types */
@@ -63,6 +64,12 @@ export class SearchBox {
     redraw(this.offer, isEmpty && other && button(['Search for ', h('code', {}, other), ' instead'], () => this.#retype(other)));
   }
 
+  /** A hint beside a number may ask for the decimal mark. */
+  hinted(hints) {
+    this.#hasHint = hints.some((hint) => /decimal mark|it cannot compare/.test(hint));
+    this.showExample('table', this.#examples.table);
+  }
+
   /**
    * Shows a value that the API could not compare, and offers the decimal mark.
    *
@@ -73,7 +80,8 @@ export class SearchBox {
     const example = this.#examples.table ?? this.#examples.timeline;
     this.example.textContent = example
       ? `Records are left out, because a value could not be compared, such as ${quoted(example.value)} in ${nameOf(example.field)}.` : '';
-    this.mark.parentElement.hidden = example?.expected !== 'number' && !this.query().decimal_mark && document.activeElement !== this.mark;
+    const mayHelp = example?.expected === 'number' || (this.#hasHint && this.read().conditions.some(({ value }) => isNumber(value)));
+    this.mark.parentElement.hidden = !mayHelp && !this.query().decimal_mark && document.activeElement !== this.mark;
     this.uncompared.hidden = !example && this.mark.parentElement.hidden;
   }
 
@@ -133,14 +141,15 @@ export class SearchBox {
 
   #explain() {
     const { conditions, search, refusal } = readSearch(this.input.value, this.fields);
-    this.hint.hidden = !refusal && !conditions.length && (search ?? '') === this.input.value;
+    const warnings = [unreadBound(search, this.fields), ...conditions.map((each) => warning(each) && (unreadBound(each.value, this.fields) ?? warning(each)))];
+    this.hint.hidden = !refusal && !warnings[0] && !conditions.length && (search ?? '') === this.input.value;
     this.reading.hidden = this.onlyText.control.checked || Boolean(refusal);
     const beforeText = conditions.some((condition) => condition.beginsAlternative) ? ', each with the text ' : ' and the text ';
     redraw(this.reading, ['Records with ',
       conditions.map(({ text, beginsAlternative }, i) => [i > 0 && (beginsAlternative ? ', or with ' : ' and '), h('code', {}, text)]),
       search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
       !this.#compares && OLD_API,
-      [...conditions.map(warning), this.ignoreCase.control.checked && !search && NO_TEXT].map((text) => text && h('div', {}, text)),
+      [...warnings, this.ignoreCase.control.checked && !search && NO_TEXT].map((text) => text && h('div', {}, text)),
       this.mark.value === 'comma' && conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && h('div', {}, ONLY_POINT),
       this.offer]);
   }

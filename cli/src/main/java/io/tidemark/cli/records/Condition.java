@@ -95,7 +95,7 @@ record Condition(String path, String operator, String typed) {
                     condition.operator() + " needs a number or a time, not " + condition.typed()
                             + (condition.typed().matches("(?is).*\\s(and|or)\\s.*")
                                     ? ". Each condition needs its field, and a name with \"and\" or \"or\" needs double quotes"
-                                    : ""));
+                                    : ". Write a number as 1200.5, and a date as 2026-05-20"));
         }
         return condition;
     }
@@ -128,7 +128,7 @@ record Condition(String path, String operator, String typed) {
     }
 
     /** Beside JSON, this takes {@code True} and {@code .5}. */
-    private JsonNode value() {
+    JsonNode value() {
         String literal = typed.matches("(?i)true|false")
                 ? typed.toLowerCase(Locale.ROOT)
                 : typed.replaceFirst("(?<=^-?)\\.", "0.");

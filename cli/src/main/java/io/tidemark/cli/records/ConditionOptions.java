@@ -115,6 +115,10 @@ final class ConditionOptions {
                 .findFirst();
     }
 
+    boolean apiCompares() {
+        return apiCompares;
+    }
+
     Stream<Condition> conditions() {
         return where.stream().flatMap(option -> option.alternatives().stream()).flatMap(List::stream);
     }

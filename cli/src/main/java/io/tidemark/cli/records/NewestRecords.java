@@ -47,16 +47,19 @@ final class NewestRecords {
 
     /** Asks the API about the times of the sample. It knows what a schema leaves out of the JSON, or shows as a text. */
     boolean sampleHas(String path, ArrayNode allowed) {
+        return !findInSample(path, allowed).records().isEmpty();
+    }
+
+    RecordPage findInSample(String path, ArrayNode allowed) {
         long oldestMs = sample().records().stream()
                 .mapToLong(ReadRecord::timestampMs)
                 .min()
                 .orElse(-1);
         ObjectNode probe = probe(path, allowed);
-        return !read(oldestMs < 0
+        return read(
+                oldestMs < 0
                         ? probe
-                        : probe.put("from", Instant.ofEpochMilli(oldestMs).toString()))
-                .records()
-                .isEmpty();
+                        : probe.put("from", Instant.ofEpochMilli(oldestMs).toString()));
     }
 
     /** Looks for one record, as far back as one request gets. */

@@ -107,7 +107,9 @@ final class SearchHints {
                                 : cutName(condition, option.typed(), all)
                                         .or(() -> hiddenField(condition))
                                         .or(() -> severalValues(condition, all)))
-                        .or(() -> wholePeriod(condition));
+                        .or(() -> wholePeriod(condition))
+                        .or(() ->
+                                isFound ? Optional.empty() : new MisreadValues(newest, conditions).hintFor(condition));
                 if (hint.isPresent()) {
                     hints.add(hint.get());
                     explained.add(Condition.fullPath(condition.path()));

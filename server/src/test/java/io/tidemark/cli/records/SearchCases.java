@@ -111,7 +111,7 @@ public final class SearchCases {
         odd     | iata=0                            | -
         odd     | iata>999                          | 2
         odd     | speed!=200                        | 2
-        odd     | speed!=2026-05-20                 | 0 2
+        odd     | speed!=2026-05-20                 | 0 2 ~ each value that it cannot compare
         odd     | speed!=fast                       | 0 1 2
         odd     | speed!=null                       | 0 2
         odd     | speed=null                        | 1
@@ -133,7 +133,7 @@ public final class SearchCases {
         rows    | price>10                          | 0 2
         rows    | price=5                           | 1
         rows    | price='5'                         | -
-        rows    | price!=5                          | 0 2 3
+        rows    | price!=5                          | 0 2 3 ~ cannot compare, such as 'unknown'
         rows    | price>4.5 and b=1                 | 0 1
         rows    | zip=1234                          | 1
         rows    | zip=01234                         | 0
@@ -161,6 +161,10 @@ public final class SearchCases {
         proto   | cent>100                          | Did you mean cents?
         paid    | amount>750                        | 0
         paid    | amount<=2022                      | 0
+        paid    | amount!=1200                      | 1 2 3 ~ amount!=1200 also finds each value that it cannot compare
+        counts  | n>500                             | 1 ~ the point of '1.200' counts as the decimal mark
+        counts  | n>1000                            | If it separates thousands
+        counts  | kg>1                              | 0
         paid    | amount=1200                       | 0
         paid    | city=Paris or ctiy=Oslo           | 2 ~ No recent record has the field ctiy. Did you mean city?
         paid    | a=1 or city=Paris or ctiy=Oslo    | 2 ~ field ctiy
@@ -276,6 +280,7 @@ public final class SearchCases {
                 paid.formatted("800,50", "Paris", "2022-12-31", 2, "in"),
                 paid.formatted("n/a", "Oslo", "2023-01-01", 3, "out"),
                 paid.formatted("", "Rome", "", 4, "in"));
+        create(post, "counts", json("{'n':'1.200','kg':'1.250'}"), json("{'n':'950','kg':'0.750'}"));
         create(post, "lines", text("12:00 level=error"));
         create(post, "nothing");
         create(post, "longs");

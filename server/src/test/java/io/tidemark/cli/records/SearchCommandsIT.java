@@ -109,10 +109,13 @@ class SearchCommandsIT {
             CommandResult.of("read", "rows", "--url=" + proxy.url());
             int requests = proxy.requests();
 
-            CommandResult.of("read", "rows", "--where=price>1 and b=1", "--url=" + proxy.url());
+            CommandResult.of("read", "rows", "--where=price>1 and b=1", "--decimal-mark=point", "--url=" + proxy.url());
             assertThat(CommandResult.of("read", "rows", "--key=none", "--url=" + proxy.url()))
                     .isEqualTo(new CommandResult(0, "", ""));
             assertThat(proxy.requests()).isEqualTo(3 * requests);
+
+            CommandResult.of("read", "rows", "--where=price>1 and b>0", "--url=" + proxy.url());
+            assertThat(proxy.requests()).as("a sample, for the decimal mark").isEqualTo(4 * requests + 1);
         }
     }
 
@@ -305,7 +308,9 @@ class SearchCommandsIT {
     private static CommandResult onTerminal(String... words) {
         System.setProperty("tidemark.terminal", words[0].equals("histogram") ? "outerr" : "err");
         try {
-            return run(words);
+            CommandResult result = run(words);
+            // A busy machine shows the progress.
+            return new CommandResult(result.status(), result.out(), result.err().replaceAll("\r[^\n]*\r\\e\\[K", ""));
         } finally {
             System.clearProperty("tidemark.terminal");
         }

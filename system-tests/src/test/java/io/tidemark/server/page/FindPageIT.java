@@ -369,6 +369,30 @@ class FindPageIT extends PageWithLogins {
 
     @Test
     @Nightly
+    void pointThatMaySeparateThousandsOffersTheMark() throws IOException {
+        open(ADMIN, "topics/counts?search=n%3E500");
+
+        user.sees(HINTS, "If it separates thousands");
+        user.sees(".uncompared:not([hidden]) label:not([hidden])", "Decimal mark");
+        user.looksAt("thousands");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"amount>99,50|amount", "sent >= 01.01.2022|sent", "city=Oslo and amount>£1|amount"})
+    @Nightly
+    void boundInAnotherFormGetsAWarning(String search, String field) throws IOException {
+        open(ADMIN, "topics/paid");
+
+        user.fill("Search", search);
+
+        user.sees(".conditions:not([hidden])", "This does not compare " + field);
+        user.looksAt("bound-" + field);
+    }
+
+    @Test
+    @Nightly
     void liveViewCountsUncomparedRecords() {
         String topic = newTopic("live", 1);
         open(ADMIN, "topics/" + topic + "?search=sum%3E1");

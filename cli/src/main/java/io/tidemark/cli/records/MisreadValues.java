@@ -1,0 +1,58 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.tidemark.api.delivery.Comparison;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Hints at texts that change the answer of a condition, although the API does not count them as uncompared. */
+record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
+    Optional<String> hintFor(Condition condition) {
+        return conditions.apiCompares() && !condition.isKey()
+                ? keptUnread(condition).or(() -> thousands(condition))
+                : Optional.empty();
+    }
+
+    private Optional<String> keptUnread(Condition condition) {
+        JsonNode value = condition.value();
+        if (!condition.operator().equals("!=")
+                || !(value.isNumber() || Comparison.isTime(value.asText()))
+                || texts(condition).findAny().isEmpty()) {
+            return Optional.empty();
+        }
+        // No value is both, so the API goes through the whole sample.
+        ArrayNode never = JsonNodeFactory.instance.arrayNode();
+        never.addObject()
+                .putArray(Comparison.NAME)
+                .add("=")
+                .add(value)
+                .add("!=")
+                .add(value);
+        return Optional.of(newest.findInSample(condition.path(), never).fields().at("/uncompared/example/value"))
+                .filter(JsonNode::isTextual)
+                .map(example -> condition.with("!=", condition.typed())
+                        + " also finds each value that it cannot compare, such as " + example + ".");
+    }
+
+    private Optional<String> thousands(Condition condition) {
+        if (conditions.decimalMark.isPresent() || !condition.value().isNumber()) {
+            return Optional.empty();
+        }
+        List<String> withPoint =
+                texts(condition).filter(text -> text.matches("-?\\d*\\.\\d+")).toList();
+        return withPoint.stream()
+                .findFirst()
+                .filter(any -> withPoint.stream().allMatch(text -> text.matches("-?[1-9]\\d{0,2}\\.\\d{3}")))
+                .map(example -> "In " + condition.path() + ", the point of \"" + example
+                        + "\" counts as the decimal mark." + " If it separates thousands, add --decimal-mark comma.");
+    }
+
+    private Stream<String> texts(Condition condition) {
+        return newest.sample().valuesAt(Condition.fullPath(condition.path())).stream()
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::asText);
+    }
+}
