@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.store.SeededTestRunner;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -15,6 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @Exhaustive
 class BatchValidatorAgainstKafkaTest {
     private static final int CASES = 5_000;
+    private static final long SEED_WITH_KEY_LENGTH_MINUS_FIVE = 572598351;
     private static final long SEED = SeededTestRunner.firstSeed(20260101L);
 
     private final BatchValidator validator = new BatchValidator(16 << 20);
@@ -42,6 +48,8 @@ class BatchValidatorAgainstKafkaTest {
         TRANSACTION_WITHOUT_A_PRODUCER(Errors.INVALID_RECORD),
         NEGATIVE_TIMESTAMP_IN_ANOTHER_CODEC(Errors.INVALID_TIMESTAMP),
         RECORD_LENGTH_THAT_KAFKA_DOES_NOT_CHECK(Errors.INVALID_RECORD),
+        /** Each negative length means null. Kafka writes -1 when it recompresses, and Tidemark keeps the bytes. */
+        LENGTH_BELOW_MINUS_ONE_IN_ANOTHER_CODEC(Errors.NONE),
         /**
          * A batch has a producer id below -1, and must be recompressed with the topic's codec. Kafka rejects this
          * batch. Tidemark accepts it as a batch without a producer.
@@ -60,6 +68,7 @@ class BatchValidatorAgainstKafkaTest {
         for (int i = 0; i < CASES; i++) {
             compare(SEED + i);
         }
+        compare(SEED_WITH_KEY_LENGTH_MINUS_FIVE);
 
         System.out.printf(
                 "seed %d: %d equal batches, %d equal errors %s, intended differences %s, instead of"
@@ -83,6 +92,12 @@ class BatchValidatorAgainstKafkaTest {
         }
         if (kafka.error() == Errors.UNKNOWN_SERVER_ERROR && error != Errors.NONE) {
             errorsInsteadOfUnknown.add(error);
+            return;
+        }
+        if (error == Errors.NONE
+                && kafka.error() == Errors.NONE
+                && spellNullDifferently(kafka.stored(), tidemark.stored())) {
+            differences.merge(Difference.LENGTH_BELOW_MINUS_ONE_IN_ANOTHER_CODEC, 1, Integer::sum);
             return;
         }
         boolean rejectsMoreRecords = error != Errors.NONE
@@ -111,6 +126,30 @@ class BatchValidatorAgainstKafkaTest {
                 Errors.forCode(refusal.error().code()), invalidRecords);
     }
 
+    /** Kafka reads equal records of equal sizes, under equal headers, but from other bytes. */
+    private static boolean spellNullDifferently(Bytes one, Bytes other) {
+        int from = HandmadeBatchBuilder.ATTRIBUTES;
+        int length = HandmadeBatchBuilder.PAYLOAD - from;
+        return one.part(from, length).equals(other.part(from, length))
+                && Utils.toList(parse(one)).equals(Utils.toList(parse(other)))
+                && !inflate(one).equals(inflate(other));
+    }
+
+    private static Bytes inflate(Bytes batch) {
+        try (InputStream records = parse(batch).recordInputStream(BufferSupplier.NO_CACHING)) {
+            return Bytes.wrap(records.readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static DefaultRecordBatch parse(Bytes batch) {
+        return (DefaultRecordBatch) MemoryRecords.readableRecords(batch.sharedWritableBuffer())
+                .batches()
+                .iterator()
+                .next();
+    }
+
     private void countEqual(Errors error) {
         if (error == Errors.NONE) {
             equalBatches++;
@@ -123,11 +162,7 @@ class BatchValidatorAgainstKafkaTest {
     /** Returns the intended differences between Tidemark and Kafka that this batch can cause. */
     private static Set<Difference> possibleDifferences(RandomBatch input) {
         Set<Difference> reasons = EnumSet.noneOf(Difference.class);
-        DefaultRecordBatch batch =
-                (DefaultRecordBatch) MemoryRecords.readableRecords(input.raw().sharedWritableBuffer())
-                        .batches()
-                        .iterator()
-                        .next();
+        DefaultRecordBatch batch = parse(input.raw());
         int attributes = input.raw().asByteBuffer().getShort(HandmadeBatchBuilder.ATTRIBUTES);
         if ((attributes & 0x08) != 0 && input.rules().timestampType() == TimestampType.CREATE_TIME) {
             reasons.add(Difference.LOG_APPEND_TIME_ON_A_CREATE_TIME_TOPIC);

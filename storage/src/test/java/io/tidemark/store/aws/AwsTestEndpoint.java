@@ -90,6 +90,7 @@ public final class AwsTestEndpoint {
 
     private static final class SharedConnections {
         static final SdkHttpClient CLIENT = Apache5HttpClient.builder()
+                .connectionTimeout(LONG_TIMEOUT.connect())
                 .socketTimeout(LONG_TIMEOUT.call())
                 .connectionMaxIdleTime(Duration.ofSeconds(2))
                 .build();
