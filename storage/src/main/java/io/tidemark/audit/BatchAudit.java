@@ -37,7 +37,7 @@ record BatchAudit(
         String where = partition.name() + " offset " + batch.baseOffset();
         if (batch.reference() instanceof BatchReference.Marker marker) {
             checkContent(batch, marker.content().bytes(), where);
-        } else if (batch.reference() instanceof BatchReference.InObject reference) {
+        } else if (batch.reference() instanceof BatchReference.InObject reference && needsRead(reference)) {
             checkObject(batch, reference, where);
         }
     }
@@ -65,11 +65,17 @@ record BatchAudit(
         List<ObjectRange> ranges = new ArrayList<>();
         for (BatchReferenceWithOffset batch : batches) {
             if (batch.lastOffset() >= partition.offsets().low()
-                    && batch.reference() instanceof BatchReference.InObject reference) {
+                    && batch.reference() instanceof BatchReference.InObject reference
+                    && needsRead(reference)) {
                 ranges.add(rangeOf(reference));
             }
         }
         return ranges;
+    }
+
+    private boolean needsRead(BatchReference.InObject reference) {
+        long knownSize = partition.objectSizes().getOrDefault(reference.object().objectKey(), 0L);
+        return partition.deep() || knownSize < (long) reference.position() + reference.sizeBytes();
     }
 
     private ObjectRange rangeOf(BatchReference.InObject reference) {

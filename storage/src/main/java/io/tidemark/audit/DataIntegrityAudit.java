@@ -40,6 +40,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -67,6 +68,7 @@ public final class DataIntegrityAudit {
     private final Clock clock;
     private final Executor executor;
     private final int partitionsAtOnce;
+    private final Map<String, Long> objectSizes;
 
     public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock) {
         this(objects, items, clock, Runnable::run);
@@ -74,12 +76,21 @@ public final class DataIntegrityAudit {
 
     /** @param executor runs the downloads of one partition side by side */
     public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock, Executor executor) {
-        this(objects, items, clock, executor, 1);
+        this(objects, items, clock, executor, 1, Map.of());
     }
 
-    /** @param partitionsAtOnce how many partitions of a topic are checked side by side */
+    /**
+     * @param partitionsAtOnce how many partitions of a topic are checked side by side
+     * @param objectSizes what a listing has just shown, by key; only a deep audit reads the batches that fit into these objects
+     */
     public DataIntegrityAudit(
-            ObjectStore objects, ItemStore items, Clock clock, Executor executor, int partitionsAtOnce) {
+            ObjectStore objects,
+            ItemStore items,
+            Clock clock,
+            Executor executor,
+            int partitionsAtOnce,
+            Map<String, Long> objectSizes) {
+        this.objectSizes = objectSizes;
         this.executor = executor;
         this.partitionsAtOnce = partitionsAtOnce;
         this.objects = SizeRoutingObjectStore.of(objects, items, executor);
@@ -230,7 +241,7 @@ public final class DataIntegrityAudit {
         String where = topic.name() + "-" + partition.partition() + " head";
         try (EarlyDownloads downloads = new EarlyDownloads(objects)) {
             findings.decode(where, () -> PartitionHead.decode(PartitionHead.key(partition), head))
-                    .map(decoded -> new PartitionUnderAudit(topic, partition, decoded, deep))
+                    .map(decoded -> new PartitionUnderAudit(topic, partition, decoded, deep, objectSizes))
                     .ifPresent(audited -> {
                         new PartitionAudit(downloads, items, audited, findings).check();
                         if (deep && topic.config().hasKeyIndex()) {

@@ -303,12 +303,14 @@ public final class LogCopy {
         // No sweep could delete the objects of a failed run yet, so their age is no finding.
         AuditScope scope =
                 new AuditScope(isDeep, Duration.ofMillis(environment.clock().millis()));
+        Map<String, Long> sizes = isDeep ? Map.of() : objects.sizesInTarget(maxKeys);
         AuditReport audit = target.retry(() -> new DataIntegrityAudit(
                         to.objects(),
                         new RetryingItemStore(to.items(), environment),
                         environment.clock(),
                         environment.executor(),
-                        isDeep ? 1 : PARTITIONS_AUDITED_AT_ONCE)
+                        isDeep ? 1 : PARTITIONS_AUDITED_AT_ONCE,
+                        sizes)
                 .runAtEndOfCopy(scope));
         mark.remove();
         return audit;

@@ -1,5 +1,6 @@
 package io.tidemark.copy;
 
+import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.maintenance.Lanes;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -84,6 +85,18 @@ final class ObjectCopier {
             copySmall(used, keys);
             copiedSmall.accept(keys.size());
         });
+    }
+
+    /** Lists the target's objects with unmerged batches. Ends after the page that reaches {@code maxKeys}. */
+    Map<String, Long> sizesInTarget(int maxKeys) {
+        NavigableMap<String, Long> sizes = new TreeMap<>();
+        List<StoredObject> page;
+        do {
+            String after = sizes.isEmpty() ? "" : sizes.lastKey();
+            page = target.retry(() -> to.list(ObjectId.KEY_PREFIX, after, ObjectStore.MAX_LISTED));
+            page.forEach(object -> sizes.put(object.key(), object.sizeBytes()));
+        } while (page.size() == ObjectStore.MAX_LISTED && sizes.size() < maxKeys);
+        return sizes;
     }
 
     /** Returns false if the source no longer has the whole object. */

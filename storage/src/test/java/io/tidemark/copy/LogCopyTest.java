@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.audit.AuditReport;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
@@ -15,6 +17,7 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.migration.ReleasedSample;
+import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
@@ -31,6 +34,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
@@ -96,13 +100,16 @@ final class LogCopyTest {
     }
 
     private LogCopy.Summary copy(LogCopy.Stores from, StoreInterceptor writes, int maxKeys) {
+        return copier(from, writes, maxKeys).run(true);
+    }
+
+    private LogCopy copier(LogCopy.Stores from, StoreInterceptor writes, int maxKeys) {
         return new LogCopy(
-                        from,
-                        new LogCopy.Stores(target.objects(writes), table(writes), "bucket"),
-                        target.environment(),
-                        (step, total) -> done -> {},
-                        maxKeys)
-                .run(true);
+                from,
+                new LogCopy.Stores(target.objects(writes), table(writes), "bucket"),
+                target.environment(),
+                (step, total) -> done -> {},
+                maxKeys);
     }
 
     /** Needs four rounds for the objects of {@link #fill}. */
@@ -462,6 +469,31 @@ final class LogCopyTest {
         }
 
         assertThat(requests.get(1)).isLessThanOrEqualTo(12 * requests.get(0));
+    }
+
+    @Test
+    void quickAuditReadsOnlyTheBatchesThatItsListingLacks() {
+        fill();
+        FaultInjector calls = new FaultInjector().beforeFirst(write(TopicItem.key(topic.name())), () -> {
+            List<StoredObject> copied =
+                    SizeRoutingObjectStore.bucketOf(target.objects()).list(ObjectId.KEY_PREFIX, "", 2);
+            target.objects().delete(copied.stream().map(StoredObject::key).toList());
+            target.objects()
+                    .putIfAbsent(
+                            copied.get(0).key(),
+                            Bytes.wrap(new byte[(int) copied.get(0).sizeBytes() - 1]));
+        });
+
+        AuditReport audit = copier(new LogCopy.Stores(source.objects(), source.items(), ""), calls, 5)
+                .run(false)
+                .audit();
+
+        assertThat(audit.findings()).hasSize(2);
+        assertThat(audit.text()).contains("is missing", "is too short");
+        assertThat(calls.calls())
+                .filteredOn(call -> call.kind() == StoreCall.CallType.GET_OBJECT
+                        && call.key().startsWith(ObjectId.KEY_PREFIX))
+                .hasSize(2);
     }
 
     @Test
