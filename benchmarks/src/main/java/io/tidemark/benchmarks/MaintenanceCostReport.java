@@ -67,7 +67,12 @@ public final class MaintenanceCostReport {
             MeteredBenchmarkLog log = new MeteredBenchmarkLog(EmbeddedStore.inMemory(), 1);
             fill(log, batches, sizeKib * KIB - HEADER_SIZE_BYTES);
             log.advanceClock(DAY_AND_HOUR);
-            StoreUsage reading = log.during(log::maintain);
+            StoreUsage reading = log.during(() -> {
+                log.maintain();
+                // The next sweep deletes what this one has noted.
+                log.advanceClock(DAY_AND_HOUR);
+                log.maintain();
+            });
             print("merge of " + batches + " batches of " + sizeKib + " KiB", reading, 1);
             System.out.printf("    scaled to 1 GiB: %.0f times as much%n", (double) (1 << 20) / (batches * sizeKib));
         }
