@@ -70,7 +70,10 @@ final class MaintenanceAtScaleTest {
 
     @Test
     void largeLoadFallsBehindWithoutHelpers() throws InterruptedException {
-        assertThat(simulate(300, 0).longestWaitMinutes()).isGreaterThan(40);
+        Result result = simulate(300, 0);
+
+        assertThat(result.longestWaitMinutes()).isGreaterThan(40);
+        assertThat(result.skipped()).isZero();
     }
 
     /** @param mergedShare what the last hour has merged, as a share of what it has appended */
