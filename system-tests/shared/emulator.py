@@ -35,7 +35,7 @@ from moto.s3.exceptions import AccessForbidden, PreconditionFailed
 from moto.s3.models import S3Backend
 from moto.s3.responses import S3Response
 from moto.server import DomainDispatcherApplication, create_backend_app
-from werkzeug.serving import make_server
+from werkzeug.serving import WSGIRequestHandler, make_server
 from werkzeug.test import Client
 from werkzeug.wrappers import Request, Response
 
@@ -297,6 +297,16 @@ def iam_actions(service, environ):
     return [f"{service}:{names.get(method, method)} {path}"]
 
 
+class WholeAnswers(WSGIRequestHandler):
+    """Sends headers and body together. On a busy machine, the oldest AWS provider can close its connection between the two."""
+
+    wbufsize = 65536
+
+    def make_environ(self) -> dict[str, Any]:
+        self.wfile.flush()  # the client may wait for "100 Continue"
+        return super().make_environ()
+
+
 def main():
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     count_binary_values_decoded()
@@ -315,7 +325,7 @@ def main():
     query_only_the_items_of_the_partition_key()
     serialize_only_the_type_that_a_value_has()
     application = recording(with_cbor_for_cloudwatch(DomainDispatcherApplication(create_backend_app)))
-    server = make_server(sys.argv[1], int(sys.argv[2]), application, threaded=False)
+    server = make_server(sys.argv[1], int(sys.argv[2]), application, threaded=False, request_handler=WholeAnswers)
     if hasattr(socket, "TCP_DEFER_ACCEPT"):
         # A connection waits in the kernel until its request arrives. Otherwise, the only thread would wait for it.
         server.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_DEFER_ACCEPT, 60)
