@@ -38,12 +38,15 @@ final class AuditReportBuilder {
         }
     }
 
-    /** Adds the problems and the counts that were collected for one partition. */
-    void addAll(AuditReportBuilder partition) {
-        partition.listed.forEach(finding -> add(finding.rule(), finding.where(), finding.detail()));
-        more += partition.more;
-        batches += partition.batches;
-        indexEntries += partition.indexEntries;
+    /** Adds the problems and the counts that were collected for one partition, or for the orphans. */
+    void addAll(AuditReportBuilder part) {
+        part.listed.forEach(finding -> add(finding.rule(), finding.where(), finding.detail()));
+        more += part.more;
+        batches += part.batches;
+        indexEntries += part.indexEntries;
+        orphanObjects += part.orphanObjects;
+        orphanBytes += part.orphanBytes;
+        part.orphanRemark.ifPresent(this::explainOrphans);
     }
 
     void countPartition() {

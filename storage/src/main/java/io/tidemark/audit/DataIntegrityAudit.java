@@ -80,7 +80,7 @@ public final class DataIntegrityAudit {
     }
 
     /**
-     * @param partitionsAtOnce how many partitions of a topic are checked side by side
+     * @param partitionsAtOnce how many partitions of a topic are checked side by side; with several, orphans are counted meanwhile
      * @param objectSizes what a listing has just shown, by key; only a deep audit reads the batches that fit into these objects
      */
     public DataIntegrityAudit(
@@ -146,10 +146,19 @@ public final class DataIntegrityAudit {
     }
 
     private void checkEverything(AuditScope scope, AuditReportBuilder findings) {
+        AuditReportBuilder orphans = new AuditReportBuilder();
+        ParallelTaskRunner.runBoth(
+                partitionsAtOnce > 1 ? executor : ParallelTaskRunner.CALLER,
+                () -> checkItems(scope.deep(), findings),
+                () -> new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge()).check(orphans));
+        findings.addAll(orphans);
+    }
+
+    private void checkItems(boolean deep, AuditReportBuilder findings) {
         new ItemIterator(items, TopicItem.range(Optional.empty(), ITEMS_PER_QUERY))
                 .forEachRemaining(entry -> decodeTopic(entry, findings)
                         .filter(topic -> !topic.deleting())
-                        .ifPresent(topic -> checkPartitions(topic, scope.deep(), findings)));
+                        .ifPresent(topic -> checkPartitions(topic, deep, findings)));
         for (ItemRangeQuery transactions : TransactionItem.ranges(ITEMS_PER_QUERY)) {
             checkReadable(transactions, TransactionItem::decode, findings);
         }
@@ -173,7 +182,6 @@ public final class DataIntegrityAudit {
                 .ifPresent(item -> findings.decode("version of users and ACLs", () -> AccessVersion.decode(item)));
         items.get(QuotaItem.key()).ifPresent(item -> findings.decode("quotas", () -> QuotaItem.decode(item)));
         new RegistryAudit(items, findings).check();
-        new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge()).check(findings);
     }
 
     private static Optional<Topic> decodeTopic(ItemQueryResult.ItemWithKey entry, AuditReportBuilder findings) {
