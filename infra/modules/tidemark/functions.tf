@@ -175,10 +175,11 @@ locals {
       TIDEMARK_MAX_SUBSCRIBED_PARTITIONS = tostring(var.max_subscribed_partitions)
       TIDEMARK_DELIVER_FUNCTION          = "${var.name}-deliver:live"
     } : {},
-    # Without this option, a snapshot holds the addresses that Java has looked up, and they may be weeks old at a
+    # Without the first option, a snapshot holds the addresses that Java has looked up, and they may be weeks old at a
     # restore. The package cannot set it: Java reads it at the first lookup, which Quarkus makes before our code runs.
+    # The second prevents a full collection after the warm-up, which would slow down the first request (decision 119).
     var.snap_start ? {
-      JAVA_TOOL_OPTIONS = trimspace("-Dsun.net.inetaddr.ttl=0 ${lookup(var.environment, "JAVA_TOOL_OPTIONS", "")}")
+      JAVA_TOOL_OPTIONS = trimspace("-Dsun.net.inetaddr.ttl=0 -XX:+DisableExplicitGC ${lookup(var.environment, "JAVA_TOOL_OPTIONS", "")}")
     } : {},
     { for namespace in compact([var.metrics_namespace]) : "TIDEMARK_METRICS_NAMESPACE" => namespace },
     var.metric_lines == "all" ? {} : { TIDEMARK_METRIC_LINES = var.metric_lines },

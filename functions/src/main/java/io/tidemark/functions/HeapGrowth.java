@@ -2,10 +2,11 @@ package io.tidemark.functions;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.Optional;
 
 /**
  * Lets the heap grow before the snapshot. On Lambda it begins tiny, and each step up takes a full collection. These took a
- * third of a first compaction. Unlike {@code -Xms}, this leaves the new pages untouched, so the snapshot does not grow.
+ * third of a first compaction. The warm-up causes such collections anyway; the module turns {@code System.gc()} off.
  */
 final class HeapGrowth {
     private static final String MIN_FREE = "MinHeapFreeRatio";
@@ -14,14 +15,20 @@ final class HeapGrowth {
     /** With about 20 MB in use, the heap then has 200 MB. */
     private static final String FREE_PERCENT = "85";
 
-    private HeapGrowth() {}
+    private Optional<String> usual = Optional.empty();
 
-    static void run() {
-        HotSpotDiagnosticMXBean java = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        String usual = java.getVMOption(MIN_FREE).getValue();
-        java.setVMOption(MAX_FREE, "100");
-        java.setVMOption(MIN_FREE, FREE_PERCENT);
-        System.gc();
-        java.setVMOption(MIN_FREE, usual);
+    /** Until {@link #end}, each full collection makes a large step. */
+    void begin() {
+        usual = Optional.of(java().getVMOption(MIN_FREE).getValue());
+        java().setVMOption(MAX_FREE, "100");
+        java().setVMOption(MIN_FREE, FREE_PERCENT);
+    }
+
+    void end() {
+        usual.ifPresent(percent -> java().setVMOption(MIN_FREE, percent));
+    }
+
+    private static HotSpotDiagnosticMXBean java() {
+        return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     }
 }

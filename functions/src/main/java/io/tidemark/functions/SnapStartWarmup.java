@@ -96,6 +96,11 @@ public final class SnapStartWarmup {
             connect.run();
             callEntryPoint(name);
         })));
+        if (WITH_LARGE_READS.contains(name)) {
+            HeapGrowth growth = new HeapGrowth();
+            steps.add(0, growth::begin);
+            steps.add(growth::end);
+        }
         return steps;
     }
 
@@ -163,10 +168,8 @@ public final class SnapStartWarmup {
                 round++) {
             runRound.accept(round);
         }
-        if (WITH_LARGE_READS.contains(name)) {
-            HeapGrowth.run();
-        }
-        // The runtime collects once more before the snapshot.
+        // Java 21 checks each compiled method at its first call after a full collection. No real request should pay for
+        // that.
         runRound.accept(0);
     }
 

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.functions.background.DeliveryTriggerHandler;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
 import io.tidemark.functions.delivery.StartDeliveryEvent;
@@ -113,6 +114,8 @@ record WarmupWork(Runnable usual, Runnable rare) {
                 () -> {
                     handler.accept(get(merged + "/partitions/0/records?offset=0&limit=2"));
                     handler.accept(get(merged + "/records?key=k1"));
+                    // Real blocks are so large that their memory is counted.
+                    WorkMemory.PROCESS.call(1 << 20, () -> true);
                     // A known pattern would not be compiled again.
                     handler.accept(post(
                             merged + "/records:read",

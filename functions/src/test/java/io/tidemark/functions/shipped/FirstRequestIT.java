@@ -172,7 +172,14 @@ class FirstRequestIT {
         // Further rounds are for the compiler.
         String rounds = Boolean.getBoolean("tidemark.thorough") ? "" : "-Dtidemark.warmup.rounds=10";
         sample.takeTraffic();
-        try (PackagedFunction function = sample.restore(shipped, handler, rounds)) {
+        String collections = "../" + handler + "-gc.log";
+        try (PackagedFunction function = sample.restore(shipped, handler, rounds, "-Xlog:gc:file=" + collections)) {
+            if (handler.matches("fetch|maintenance")) {
+                assertThat(shipped.root().resolve(collections))
+                        .content()
+                        .as("a heap of 100 to 399 MB")
+                        .containsPattern("Pause Full .*\\([123]\\d\\dM\\)");
+            }
             assertThat(sample.takeTraffic().waits().count())
                     .as("calls to AWS before the snapshot")
                     .isLessThan(10);

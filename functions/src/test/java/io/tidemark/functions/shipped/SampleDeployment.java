@@ -201,6 +201,8 @@ final class SampleDeployment implements AutoCloseable {
             throws IOException, InterruptedException {
         Map<String, String> variables = environment(handler);
         variables.put("AWS_LAMBDA_INITIALIZATION_TYPE", "snap-start");
+        // As in the Terraform module, other options can override this one.
+        variables.put("JAVA_TOOL_OPTIONS", "-XX:+DisableExplicitGC " + variables.get("JAVA_TOOL_OPTIONS"));
         variables.merge("JAVA_TOOL_OPTIONS", " " + String.join(" ", javaOptions), String::concat);
         PackagedFunction function = PackagedFunction.start(shipped, PackagedFunction.HANDLER, variables);
         try {

@@ -34,7 +34,7 @@ final class CannedAwsReplies implements SdkHttpClient {
 
     /** Serves all operations but BatchGetItem, because the SDK skips the fields that an operation does not have. */
     private static final Bytes SUCCESS = Bytes.utf8("""
-        {"Item":%1$s,"Attributes":%1$s,"Items":[%1$s],"Count":1,"ConsumedCapacity":%2$s}""".formatted(ITEM, CAPACITY));
+        {"Item":%1$s,"Attributes":%1$s,"Items":[%1$s],"LastEvaluatedKey":%1$s,"Count":1,"ConsumedCapacity":%2$s}""".formatted(ITEM, CAPACITY));
 
     /** Serves a listing, and the start of an upload. */
     private static final String XML = """
