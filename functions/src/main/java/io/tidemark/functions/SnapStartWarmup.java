@@ -168,8 +168,7 @@ public final class SnapStartWarmup {
                 round++) {
             runRound.accept(round);
         }
-        // Java 21 checks each compiled method at its first call after a full collection. No real request should pay for
-        // that.
+        // Java 21 checks each compiled method at its first call after a full collection. This round pays for that.
         runRound.accept(0);
     }
 
