@@ -107,10 +107,12 @@ final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
         SegmentOrPage part = isSegment
                 ? checked(LogSegment.decode(entry.key(), entry.item()))
                 : BatchReferencePage.decode(entry.key(), entry.item());
-        long expectedItems = (part.beginOffset() - expectedFrom) / (part.lastOffset() + 1 - part.beginOffset()) + 2;
+        long offsetsOfItem = part.lastOffset() + 1 - part.beginOffset();
+        long expectedItems = (part.beginOffset() - expectedFrom) / offsetsOfItem + 2;
+        long itemsLeft = Math.max(0, part.beginOffset() - from) / offsetsOfItem + 1;
         int grown = QUERY_GROWTH * lastLimit;
         nextLimit = part.sizeBytes() > BatchLoader.CHUNK_SIZE_BYTES
-                ? Math.min(FEW_ITEMS, grown)
+                ? (int) Math.min(itemsLeft, Math.min(FEW_ITEMS, grown))
                 : (int) Math.max(Math.min(FEW_ITEMS, expectedItems), Math.min(QueriedItems.MAX_ITEMS, grown));
         return part;
     }

@@ -60,7 +60,7 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
 
     private long lastSegmentBytes;
 
-    /** Offset ranges: segments hold [from, merged), pages hold [merged, sealed), and the tail holds [sealed, end). */
+    /** Segments hold the offsets below {@code merged}, and pages those below {@code sealed}. The caller wants [from, end). */
     private record Bounds(long from, long merged, long sealed, long end) {}
 
     private LogIterator(
@@ -79,8 +79,14 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
      * segment, page or tail batch that contains {@code from}.
      */
     public static LogIterator<SegmentOrPage> of(ItemStore items, PartitionId partition, PartitionHead head, long from) {
+        return of(items, partition, head, from, Long.MAX_VALUE);
+    }
+
+    /** Works like the method above, but loads no item that begins at {@code end} or later. */
+    static LogIterator<SegmentOrPage> of(
+            ItemStore items, PartitionId partition, PartitionHead head, long from, long end) {
         PartitionHead.Offsets offsets = head.offsets();
-        Bounds bounds = new Bounds(from, offsets.merged(), offsets.sealed(), offsets.high());
+        Bounds bounds = new Bounds(from, offsets.merged(), offsets.sealed(), Math.min(end, offsets.high()));
         List<BatchReferenceWithOffset> tail = head.tailWithOffsets().stream()
                 .filter(batch -> batch.lastOffset() >= from)
                 .toList();
@@ -191,7 +197,7 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
     private long queryEnd(long bound) {
         long passed = next - bounds.from();
         long ahead = passed < expectedRecords ? expectedRecords - passed : QUERY_GROWTH * passed;
-        return next + Math.min(ahead, bound - next);
+        return next + Math.min(ahead, Math.min(bound, bounds.end()) - next);
     }
 
     private int itemsPerQuery(long lastItemBytes, int spare) {

@@ -160,6 +160,11 @@ public final class PartitionSnapshot {
         return ranges(LogIterator.of(items, partition, head, offset).expecting(expectedBytes, expectedRecords), offset);
     }
 
+    /** Works like {@link #batchRangesFrom}, but ends with the segment or page that contains {@code end - 1}. */
+    public QueryingIterator<BatchByteRange> batchRangesBetween(long from, long end, long expectedRecords) {
+        return ranges(LogIterator.of(items, partition, head, from, end).expecting(0, expectedRecords), from);
+    }
+
     /** Works like {@link #batchRangesFrom}, but goes from the batch that contains {@code end - 1} down to {@code from}. */
     public QueryingIterator<BatchByteRange> batchRangesBackwards(long from, long end, long expectedRecords) {
         return ranges(new BackwardLogIterator(items, partition, head, from, end, expectedRecords), (unread, range) -> {

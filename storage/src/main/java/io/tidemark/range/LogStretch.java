@@ -77,7 +77,7 @@ final class LogStretch {
                 aborts,
                 offsets.isBackward()
                         ? snapshot.batchRangesBackwards(offsets.from(), offsets.end(), expectedRecords)
-                        : snapshot.batchRangesWithReadAhead(offsets.from(), 0, expectedRecords),
+                        : snapshot.batchRangesBetween(offsets.from(), offsets.end(), expectedRecords),
                 Map.of());
     }
 

@@ -73,7 +73,8 @@ final class RangeReader {
                 partition -> read(partition, snapshot -> {
                     long end = LogStretch.endOf(snapshot, query.selection().isolation());
                     long timeMs = query.selection().times().lowestMs();
-                    return scanner(new PartitionCursor(partition, end, end, timeMs), Optional.of(snapshot));
+                    return scanner(
+                            new PartitionCursor(partition, end, end, timeMs), Optional.of(snapshot), partitions.size());
                 }));
         return page(scanners, Optional.of(start(scanners, /* hasToken= */ false)));
     }
@@ -92,7 +93,7 @@ final class RangeReader {
         if (!query.follows() || !cursors.stream().allMatch(PartitionCursor::isFinished)) {
             return page(
                     cursors.stream()
-                            .map(cursor -> scanner(cursor, Optional.empty()))
+                            .map(cursor -> scanner(cursor, Optional.empty(), cursors.size()))
                             .toList(),
                     Optional.empty());
         }
@@ -125,7 +126,9 @@ final class RangeReader {
                     ? Math.min(times.highestMs(), snapshot.head().maxTimestampMs())
                     : times.lowestMs();
             return scanner(
-                    new PartitionCursor(partition, offsets.from(), offsets.end(), timeMs), Optional.of(snapshot));
+                    new PartitionCursor(partition, offsets.from(), offsets.end(), timeMs),
+                    Optional.of(snapshot),
+                    partitions.size());
         });
     }
 
@@ -136,8 +139,9 @@ final class RangeReader {
         });
     }
 
-    private PartitionScanner scanner(PartitionCursor cursor, Optional<PartitionSnapshot> snapshot) {
-        int sharing = query.order() == RangeQuery.Order.PARTITION ? 1 : partitions.size();
+    /** @param cursors how many cursors the page has */
+    private PartitionScanner scanner(PartitionCursor cursor, Optional<PartitionSnapshot> snapshot, int cursors) {
+        int sharing = query.order() == RangeQuery.Order.PARTITION ? 1 : cursors;
         KeySearch keys = snapshots.newSearch(query, budget);
         // One partition usually has all records of a key.
         PartitionScanner.Share share = new PartitionScanner.Share(
