@@ -67,6 +67,7 @@ public final class LocalServer implements AutoCloseable {
             Optional<GroupHttpApiAndLagMetric> groups,
             Optional<QueueLagMetric> queueLag,
             ScheduledFunctionInvoker maintenance,
+            ImmediateMaintenance immediateMaintenance,
             LocalTables tables,
             LocalSubscriptionDelivery delivery,
             StoreMetrics storeMetrics,
@@ -227,6 +228,7 @@ public final class LocalServer implements AutoCloseable {
                             groups,
                             queueLag,
                             maintenance,
+                            new ImmediateMaintenance(tidemark, system.storage()),
                             maintain,
                             delivery,
                             storeMetrics,
@@ -322,6 +324,11 @@ public final class LocalServer implements AutoCloseable {
     /** Returns the address for Kafka clients. */
     public String kafkaAddress() {
         return kafka.bootstrapServers();
+    }
+
+    /** Runs maintenance for all topics, whatever their schedule is, and waits for its end. */
+    public void runMaintenance() {
+        background.immediateMaintenance().run();
     }
 
     /** Sets the callback for when a server that shares its stores has not answered on its Kafka port for a minute. */

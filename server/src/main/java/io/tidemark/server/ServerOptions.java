@@ -34,6 +34,7 @@ import java.util.function.Consumer;
  * @param security turns on TLS, logins and ACLs for both ports
  * @param ignoresUsers true if other machines may connect without a login although the store has users
  * @param paysForQueueLag true if the lag of queues is measured even where that costs money
+ * @param waitsForMembers false if a new group begins with its first member, and does not wait for more
  */
 public record ServerOptions(
         int port,
@@ -52,7 +53,8 @@ public record ServerOptions(
         boolean createsTopics,
         Optional<SecurityOptions> security,
         boolean ignoresUsers,
-        boolean paysForQueueLag) {
+        boolean paysForQueueLag,
+        boolean waitsForMembers) {
     private static final Duration COMMIT_INTERVAL_ON_AWS = Duration.ofMillis(250);
 
     public static final ServerOptions DEFAULT = new ServerOptions(
@@ -72,7 +74,8 @@ public record ServerOptions(
             true,
             Optional.empty(),
             false,
-            false);
+            false,
+            true);
 
     /**
      * Returns the settings for Kafka clients. Automatic topic creation is off if the data is on AWS, so that a
@@ -82,7 +85,13 @@ public record ServerOptions(
         return new BrokerSettings(
                 createsTopics && !(location instanceof StorageBackend.Aws),
                 maxTransactionTimeout,
-                Map.of(),
+                waitsForMembers
+                        ? Map.of()
+                        : Map.of(
+                                "group.initial.rebalance.delay.ms",
+                                "0",
+                                "group.streams.initial.rebalance.delay.ms",
+                                "0"),
                 hasLocalStores(),
                 advertised,
                 bootstrapAddress,
@@ -213,6 +222,10 @@ public record ServerOptions(
         return with(copy -> copy.paysForQueueLag = value);
     }
 
+    public ServerOptions withWaitsForMembers(boolean value) {
+        return with(copy -> copy.waitsForMembers = value);
+    }
+
     private ServerOptions with(Consumer<Copy> change) {
         Copy copy = new Copy();
         change.accept(copy);
@@ -233,7 +246,8 @@ public record ServerOptions(
                 copy.createsTopics,
                 copy.security,
                 copy.ignoresUsers,
-                copy.paysForQueueLag);
+                copy.paysForQueueLag,
+                copy.waitsForMembers);
     }
 
     /** A copy of the options that can be changed. */
@@ -255,5 +269,6 @@ public record ServerOptions(
         Optional<SecurityOptions> security = security();
         boolean ignoresUsers = ignoresUsers();
         boolean paysForQueueLag = paysForQueueLag();
+        boolean waitsForMembers = waitsForMembers();
     }
 }

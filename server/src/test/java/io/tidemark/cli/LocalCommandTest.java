@@ -42,7 +42,8 @@ class LocalCommandTest {
                         true,
                         Optional.empty(),
                         false,
-                        false));
+                        false,
+                        true));
     }
 
     @Test

@@ -1,17 +1,38 @@
 package io.tidemark.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.cli.CommandResult;
 import io.tidemark.store.ConditionWaiter;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +68,128 @@ class TidemarkServerIT {
         ConditionWaiter.until(() -> threadsOf(group), List::isEmpty);
     }
 
+    @Test
+    void topicWithTheConfigsOfTheGuideIsCompactedByOneCallAndLosesItsTombstoneByTheNext() throws Exception {
+        Map<String, String> configs = Pattern.compile("(?m)^ +\"([a-z.]+)\", \"(\\w+)\"")
+                .matcher(Files.readString(Path.of("../docs/java.md")))
+                .results()
+                .collect(Collectors.toMap(match -> match.group(1), match -> match.group(2)));
+        try (TidemarkServer server = TidemarkServer.start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrapServers()));
+                KafkaProducer<String, String> producer = producer(server)) {
+            admin.createTopics(List.of(
+                            new NewTopic("prices", 1, (short) 1).configs(configs),
+                            new NewTopic("patient", 1, (short) 1).configs(Map.of("cleanup.policy", "compact"))))
+                    .all()
+                    .get();
+            // The sixteenth append seals the tail in the background, perhaps at the same time as maintenance.
+            for (int appends : List.of(2, 16, 1, 17)) {
+                for (int i = 1; i <= appends; i++) {
+                    producer.send(new ProducerRecord<>("prices", "tea", "v" + i))
+                            .get();
+                }
+                server.runMaintenance();
+                assertThat(values(server, "prices")).containsExactly("v" + appends);
+            }
+            for (String topic : List.of("prices", "patient")) {
+                producer.send(new ProducerRecord<>(topic, "rice", "old")).get();
+                producer.send(new ProducerRecord<>(topic, "rice", null)).get();
+            }
+
+            server.runMaintenance();
+            assertThat(values(server, "prices")).containsExactly("v17", "");
+            server.runMaintenance();
+            assertThat(values(server, "prices")).containsExactly("v17");
+            assertThat(values(server, "patient")).containsExactly("old", "");
+        }
+    }
+
+    @Test
+    void clientsOutlastAnOutageWithTheirRecordsAndOffsets() throws Exception {
+        try (TidemarkServer server = TidemarkServer.start();
+                KafkaProducer<String, String> producer = producer(server);
+                KafkaConsumer<String, String> consumer = consumer(server)) {
+            producer.send(new ProducerRecord<>("orders", "before")).get();
+            consumer.subscribe(List.of("orders"));
+            assertThat(next(consumer)).containsExactly("before");
+            consumer.commitSync();
+
+            server.stop();
+            server.stop();
+            Future<RecordMetadata> during = producer.send(new ProducerRecord<>("orders", "during"));
+            assertThatThrownBy(() -> read(server)).isInstanceOf(ConnectException.class);
+            assertThatThrownBy(server::runMaintenance).hasMessageContaining("it is stopped");
+            assertThat(during).isNotDone();
+            server.restart();
+
+            assertThat(during.get().offset()).isEqualTo(1);
+            assertThat(next(consumer)).containsExactly("during");
+            server.restart();
+            assertThat(values(server, "orders")).containsExactly("before", "during");
+            TopicPartition partition = new TopicPartition("orders", 0);
+            assertThat(consumer.committed(Set.of(partition)))
+                    .containsKey(partition)
+                    .doesNotContainValue(null);
+        }
+    }
+
+    @Test
+    void restartFailsWhileAPortIsTakenAndAfterClose() throws Exception {
+        TidemarkServer server = TidemarkServer.start();
+        try (server) {
+            send(server, "apples");
+            server.stop();
+            try (ServerSocket other = new ServerSocket(server.url().getPort(), 1, InetAddress.getLoopbackAddress())) {
+                assertThatThrownBy(server::restart).hasMessageContaining("port " + other.getLocalPort() + " is taken");
+            }
+            server.restart();
+            assertThat(read(server)).contains("apples");
+        }
+
+        assertThatThrownBy(server::restart).hasMessageContaining("call stop() instead");
+    }
+
+    @Test
+    void coordinatorHasNoWaitForMoreMembers() throws Exception {
+        try (TidemarkServer server = TidemarkServer.start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrapServers()))) {
+            ConfigResource broker = new ConfigResource(
+                    ConfigResource.Type.BROKER,
+                    admin.describeCluster().controller().get().idString());
+
+            Config config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+
+            assertThat(config.get("group.initial.rebalance.delay.ms").value()).isEqualTo("0");
+        }
+    }
+
+    private static KafkaProducer<String, String> producer(TidemarkServer server) {
+        return new KafkaProducer<>(
+                Map.of("bootstrap.servers", server.bootstrapServers(), "linger.ms", 0),
+                new StringSerializer(),
+                new StringSerializer());
+    }
+
+    private static KafkaConsumer<String, String> consumer(TidemarkServer server) {
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers", server.bootstrapServers(), "group.id", "billing", "auto.offset.reset", "earliest");
+        return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+    }
+
+    private static List<String> next(KafkaConsumer<String, String> consumer) {
+        List<String> values = new ArrayList<>();
+        ConditionWaiter.until(() -> consumer.poll(Duration.ofMillis(100)), records -> !records.isEmpty())
+                .forEach(record -> values.add(record.value()));
+        return values;
+    }
+
+    private static List<String> values(TidemarkServer server, String topic) {
+        return CommandResult.of("read", topic, "--format=value", "--url=" + server.url())
+                .out()
+                .lines()
+                .toList();
+    }
+
     /** Leaves out the threads that the JDK and Netty start once for the whole JVM. */
     private static List<String> threadsOf(ThreadGroup group) {
         return Thread.getAllStackTraces().keySet().stream()
@@ -57,8 +200,7 @@ class TidemarkServerIT {
     }
 
     private static void send(TidemarkServer server, String value) throws Exception {
-        Map<String, Object> config = Map.of("bootstrap.servers", server.bootstrapServers());
-        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = producer(server)) {
             producer.send(new ProducerRecord<>("orders", value)).get();
         }
     }

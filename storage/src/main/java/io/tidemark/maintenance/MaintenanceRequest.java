@@ -10,7 +10,8 @@ import java.util.Set;
  * @param budget how long the run may start new work. The maximum is {@link MaintenanceRunner#MAX_RUN_TIME} minus one
  *     minute.
  * @param steps the steps to run; if empty, all steps run
- * @param topics topics to maintain now, regardless of their schedule; if empty, the run follows the maintenance queue
+ * @param topics topics to maintain now, regardless of their schedule and of the age of their tails; if empty, the run
+ *     follows the maintenance queue
  */
 public record MaintenanceRequest(Duration budget, Set<MaintenanceStepName> steps, Set<TopicName> topics) {
     public MaintenanceRequest {

@@ -318,7 +318,8 @@ public final class MaintenanceRunner {
                                 new SealTailStep(
                                         new TailSealer(new PartitionHeadStore(limited), environment.executor()),
                                         new TailKeyReader(
-                                                stores.objects(), environment.clock(), /* usesBucket= */ true)),
+                                                stores.objects(), environment.clock(), /* usesBucket= */ true),
+                                        !request.topics().isEmpty()),
                                 new RetentionStep(limited, stores.objects()),
                                 new RebuildTimeIndexStep(limited, environment.clock(), isRebuildRequested),
                                 new DeleteObsoletePagesAndSegmentsStep(limited)),

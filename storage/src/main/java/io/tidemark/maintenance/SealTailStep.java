@@ -5,9 +5,12 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.TailKeyReader;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Maintenance step that seals the tail of a low-traffic partition. Otherwise its batches would not be merged, because
@@ -21,7 +24,14 @@ final class SealTailStep implements MaintenanceStep {
 
     private final TailKeyReader keys;
 
-    SealTailStep(TailSealer sealer, TailKeyReader keys) {
+    private final boolean isRequested;
+
+    /** Where each partition ended when this run reached it. Later appends must not keep a requested seal going. */
+    private final Map<PartitionId, Long> requestedEnds = new ConcurrentHashMap<>();
+
+    /** @param isRequested whether an operator has named the topics. Their tails are then sealed at any age. */
+    SealTailStep(TailSealer sealer, TailKeyReader keys, boolean isRequested) {
+        this.isRequested = isRequested;
         this.keys = keys;
         this.sealer = sealer;
     }
@@ -38,7 +48,10 @@ final class SealTailStep implements MaintenanceStep {
         }
         BatchReference oldest = job.head().tail().get(0);
         Instant due = Instant.ofEpochMilli(oldest.timeMs()).plus(MAX_AGE);
-        if (due.isAfter(job.now())) {
+        PartitionHead.Offsets offsets = job.head().offsets();
+        boolean isForced =
+                isRequested && offsets.sealed() < requestedEnds.computeIfAbsent(job.partition(), any -> offsets.high());
+        if (!isForced && due.isAfter(job.now())) {
             return MaintenanceStepResult.idleUntil(due);
         }
         return sealer.seal(

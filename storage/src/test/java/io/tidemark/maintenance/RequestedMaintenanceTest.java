@@ -4,12 +4,19 @@ import static io.tidemark.maintenance.SharedObjectEnvironment.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TailKeyReader;
+import io.tidemark.partition.TailSealer;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicConfigChange;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests that maintenance does what an operator asks for, and does it at the next run. */
@@ -55,6 +62,37 @@ final class RequestedMaintenanceTest {
         env.passes(SealTailStep.MAX_AGE);
         env.runDue(StoreInterceptor.NONE);
         assertThat(queueEntries()).as("of an empty partition").isZero();
+    }
+
+    @Test
+    void youngTailIsSealedOnlyByARunThatNamesItsTopicAndStillWaitsForItsMerge() {
+        MaintenanceRunner runner = env.process().maintenance();
+        env.write(2);
+
+        runner.run(SharedObjectEnvironment.DUE);
+        runner.run(new MaintenanceRequest(Duration.ofMinutes(1), Set.of(MaintenanceStepName.SEAL), Set.of()));
+        assertThat(env.offsets(0).sealed()).isZero();
+
+        runner.run(new MaintenanceRequest(Duration.ofMinutes(1), Set.of(), Set.of(env.topic.name())));
+        assertThat(env.offsets(0).sealed()).isEqualTo(2);
+        assertThat(env.offsets(0).merged()).isZero();
+    }
+
+    @Test
+    void appendsDuringARequestedSealGetNoPagesOfTheirOwn() {
+        SealTailStep step = new SealTailStep(
+                new TailSealer(new PartitionHeadStore(env.items()), Runnable::run),
+                new TailKeyReader(env.objects(), Clock.systemUTC(), /* usesBucket= */ true),
+                /* isRequested= */ true);
+        Supplier<MaintenanceStepResult> afterAnAppend = () -> {
+            env.write(1);
+            PartitionId partition = env.topic.partition(0);
+            return step.run(
+                    new MaintenanceStepInput(env.topic, partition, env.head(partition), env.now(), Instant.MAX));
+        };
+
+        assertThat(afterAnAppend.get()).isInstanceOf(MaintenanceStepResult.Done.class);
+        assertThat(afterAnAppend.get()).isInstanceOf(MaintenanceStepResult.Idle.class);
     }
 
     private int queueEntries() {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Tidemark server inside this JVM that shares no library with your tests. It keeps its own data in memory, and listens
- * on free ports of 127.0.0.1. Thread-safe.
+ * on free ports of 127.0.0.1. A new group does not wait for more members. Thread-safe.
  */
 public final class EmbeddedTidemark implements AutoCloseable {
     private static final String SERVER_CLASS = "io.tidemark.testing.TidemarkServer";
@@ -34,6 +34,29 @@ public final class EmbeddedTidemark implements AutoCloseable {
     /** Returns the URL of the web page, such as {@code http://127.0.0.1:40124}. The API is below {@code /v3}. */
     public URI url() {
         return (URI) call(server, "url");
+    }
+
+    /**
+     * Applies retention and compaction to all topics, as far as their configs allow it now, and waits for the result.
+     *
+     * @throws IllegalStateException if the server is stopped, or if maintenance fails
+     */
+    public void runMaintenance() {
+        call(server, "runMaintenance");
+    }
+
+    /** Closes both ports and all connections, but keeps the data. A second call does nothing. */
+    public void stop() {
+        call(server, "stop");
+    }
+
+    /**
+     * Stops the server if it runs, and starts it with the same data and ports. Returns when it is ready.
+     *
+     * @throws IllegalStateException if the server is closed, or if another program has taken a port meanwhile
+     */
+    public void restart() {
+        call(server, "restart");
     }
 
     /** Stops the server and drops its data. A second call does nothing. */

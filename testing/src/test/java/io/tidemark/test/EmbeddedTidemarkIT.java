@@ -2,6 +2,7 @@ package io.tidemark.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
@@ -32,6 +33,27 @@ class EmbeddedTidemarkIT {
         assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
         assertThat(ServerLibraries.loader().loadClass(KafkaProducer.class.getName()))
                 .isNotSameAs(KafkaProducer.class);
+    }
+
+    @Test
+    void stoppedServerComesBackWithItsRecordsAndPorts() throws Exception {
+        try (EmbeddedTidemark server = EmbeddedTidemark.start();
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", server.bootstrapServers()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", "tea")).get();
+
+            server.stop();
+            assertThatThrownBy(server::runMaintenance).isInstanceOf(IllegalStateException.class);
+            server.restart();
+            server.runMaintenance();
+
+            assertThat(producer.send(new ProducerRecord<>("orders", "rice"))
+                            .get()
+                            .offset())
+                    .isEqualTo(1);
+        }
     }
 
     @Test
