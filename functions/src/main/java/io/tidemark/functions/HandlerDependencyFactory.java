@@ -25,6 +25,8 @@ import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.lang.management.ManagementFactory;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +140,7 @@ final class HandlerDependencyFactory {
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
         SnapStartWarmup warmup = new SnapStartWarmup(
                 environment,
+                Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime()),
                 settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation aws
                         ? Optional.of(aws.settings())
                         : Optional.empty(),

@@ -49,7 +49,7 @@ public final class SnapStartWarmup {
 
     private static final int ROUNDS_PER_RARE_REQUEST = 40;
 
-    /** Lambda allows 130 seconds in all, and a small function has a part of a core. */
+    /** From the start of the JVM, which is slow in a small function: it has a part of a core. Lambda allows 130 seconds in all. */
     private static final Duration MAX_TIME = Duration.ofSeconds(60);
 
     private static final Set<String> WITH_LARGE_READS =
@@ -67,6 +67,7 @@ public final class SnapStartWarmup {
             "wake");
 
     private final RuntimeEnvironment environment;
+    private final Instant jvmStart;
     private final Optional<AwsSettings> aws;
     private final Wiring wiring;
     private final Optional<Integer> exactRounds;
@@ -81,9 +82,14 @@ public final class SnapStartWarmup {
      * @param exactRounds for tests: so many rounds run, however long they take
      */
     SnapStartWarmup(
-            RuntimeEnvironment environment, Optional<AwsSettings> aws, Optional<Integer> exactRounds, Wiring wiring) {
+            RuntimeEnvironment environment,
+            Instant jvmStart,
+            Optional<AwsSettings> aws,
+            Optional<Integer> exactRounds,
+            Wiring wiring) {
         this.exactRounds = exactRounds;
         this.environment = environment;
+        this.jvmStart = jvmStart;
         this.aws = aws;
         this.wiring = wiring;
     }
@@ -149,9 +155,7 @@ public final class SnapStartWarmup {
             EmbeddedStore store,
             Runnable inEachRound,
             Function<RuntimeEnvironment, HandlerDependencies> rehearsed) {
-        Instant end = exactRounds.isPresent()
-                ? Instant.MAX
-                : environment.clock().instant().plus(MAX_TIME);
+        Instant end = exactRounds.isPresent() ? Instant.MAX : jvmStart.plus(MAX_TIME);
         WarmupWork work = WarmupWork.of(
                 name,
                 new WarmupLog(environment, own -> wiring.connect(store.objects(), store.items(), own), rehearsed));

@@ -14,6 +14,7 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
+import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.SeededTestRunner;
@@ -75,6 +76,7 @@ class SnapStartHooksTest {
                             URI.create("http://127.0.0.1:" + endpoint.socket().getLocalPort()));
             SnapStartWarmup warmup = new SnapStartWarmup(
                     environment,
+                    NOW,
                     Optional.of(aws),
                     Optional.of(SeededTestRunner.size(2, 100)),
                     (objects, items, own) -> new HandlerDependencies(
@@ -95,6 +97,23 @@ class SnapStartHooksTest {
                 .anyMatch(call -> call.toString().contains("data/"))
                 .anyMatch(call -> call.toString().contains("segments/"));
         assertThat(seen.calls()).anyMatch(call -> call.toString().contains("B#"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"45, 4", "55, 2", "90, 1"})
+    void warmupEndsAMinuteAfterTheStartOfTheJvmWithOneLastRound(int secondsOfStart, int expectedRounds) {
+        ManualClock time = new ManualClock(NOW.toEpochMilli());
+        SnapStartWarmup warmup = new SnapStartWarmup(
+                new RuntimeEnvironment(time, environment.random(), environment.sleeper(), environment.executor()),
+                NOW.minusSeconds(secondsOfStart),
+                Optional.empty(),
+                Optional.empty(),
+                (objects, items, own) -> new HandlerDependencies(
+                        new Tidemark(objects, items, own), SnapStartWarmup.CLUSTER, own.clock()));
+
+        warmup.handler("transactions", () -> time.advance(Duration.ofSeconds(5)));
+
+        assertThat(time.instant()).isEqualTo(NOW.plusSeconds(5L * expectedRounds));
     }
 
     @ParameterizedTest
