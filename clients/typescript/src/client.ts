@@ -186,7 +186,7 @@ export class Topic<V = unknown> {
   async write(value: V | null | TopicRecord, options: Omit<NewRecord, "value"> & WriteOptions = {}): Promise<Position> {
     const { idempotencyKey, ...record } = recordOf(value, options, this.#encoding) as NewRecord & WriteOptions;
     delete record.unlessChanged;
-    const [writer] = await this.#write([record], options, idempotencyKey ?? true);
+    const [writer] = await this.#write([record], { ...this.#encoding, call: "write" }, options, idempotencyKey ?? true);
     return writer.position();
   }
 
@@ -200,7 +200,7 @@ export class Topic<V = unknown> {
     options: WriteOptions & { batchBytes?: number } = {},
   ): Promise<number> {
     const { idempotencyKey, batchBytes } = checkedOptions("writeAll", options, WRITE_ALL);
-    const [, count] = await this.#write(records, options, idempotencyKey, batchBytes);
+    const [, count] = await this.#write(records, this.#encoding, options, idempotencyKey, batchBytes);
     return count;
   }
 
@@ -216,7 +216,11 @@ export class Topic<V = unknown> {
     if (typeof idempotencyKey !== "boolean") {
       throw new TypeError("A producer takes no key of yours, because its requests differ from run to run.");
     }
-    return new Producer(new Writer(this.#http, this.#path, idempotencyKey), this.#encoding, lingerMs);
+    return new Producer(
+      new Writer(this.#http, this.#path, idempotencyKey),
+      { ...this.#encoding, call: "send" },
+      lingerMs,
+    );
   }
 
   /** Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed. */
@@ -272,6 +276,7 @@ export class Topic<V = unknown> {
 
   async #write(
     records: Many,
+    encoding: Encoding,
     options: WriteOptions | null,
     key: string | boolean | undefined,
     batchBytes?: number,
@@ -279,10 +284,10 @@ export class Topic<V = unknown> {
     // Unlike with other options, null and undefined do not count as absent.
     if (options && "unlessChanged" in options) {
       const writer = new ConditionalWriter(this.#http, this.#path, key);
-      return [writer, await writer.writeUnlessChanged(this.name, records, this.#encoding, options.unlessChanged)];
+      return [writer, await writer.writeUnlessChanged(this.name, records, encoding, options.unlessChanged)];
     }
     const writer = new Writer(this.#http, this.#path, key, batchBytes);
-    return [writer, await writer.writeAll(records, this.#encoding)];
+    return [writer, await writer.writeAll(records, encoding)];
   }
 
   #records(query: Cursor["query"], token: string | null, options: FollowOptions, follows: boolean): Records<V> {

@@ -2,18 +2,22 @@
 
 import { fromBase64, isJson, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.js";
 import { isNew, warnOnce } from "./errors.js";
+import { nearestName } from "./options.js";
 import { encodedHeaders, type Fields, type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
 import { forApi, type Time } from "./times.js";
 
 /** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
 const RECORD_FRAME_BYTES = 24;
-const FIELDS = new Set(["value", "key", "headers", "time", "partition"]);
+const OPTIONS = ["key", "headers", "time", "partition"];
+const FIELDS = new Set(["value", ...OPTIONS]);
 
 export interface Encoding {
   form: Form;
   subject: string | undefined;
   keySubject: string | undefined;
   textWarning: string;
+  /** The call whose options have become the fields of the record. Without one, the program has made the record. */
+  call?: "write" | "send";
 }
 
 export interface Entry {
@@ -63,10 +67,7 @@ export function entryOf(number: number, record: NewRecord, encoding: Encoding): 
     record?.value === undefined ||
     !Object.keys(record).every((name) => FIELDS.has(name))
   ) {
-    throw new TypeError(
-      `A record has a value, which is null for a tombstone, and no fields but ${[...FIELDS].join(", ")}.` +
-        " Check their spelling. In writeAll, wrap each value, as in rows.map((value) => ({ value })).",
-    );
+    throw new TypeError(whyNoRecord(record, encoding));
   }
   const { value, key, headers, time, partition } = record;
   const [valueJson, valueSize] = payload(value, form, subject);
@@ -86,6 +87,29 @@ export function entryOf(number: number, record: NewRecord, encoding: Encoding): 
     size,
     encoding,
   };
+}
+
+function whyNoRecord(given: unknown, { call }: Encoding): string {
+  const record = (typeof given === "object" && given && !(Symbol.iterator in given) ? given : {}) as Record<
+    string,
+    unknown
+  >;
+  const names = call ? [...OPTIONS, ...(call === "write" ? ["idempotencyKey", "unlessChanged"] : [])] : [...FIELDS];
+  const [owner, kind] = call ? [call, "option"] : ["A record", "field"];
+  const sentences = Object.keys(record)
+    .filter((name) => !FIELDS.has(name))
+    .map((name) => [name, nearestName(name, names)])
+    // Without a value, the object is probably a row that was not wrapped, and its fields are no mistakes.
+    .filter(([, meant]) => call || record.value !== undefined || meant === "value")
+    .slice(0, 5)
+    .map(
+      ([name, meant]) => `${owner} has no ${kind} ${name}. ${meant ? `Write ${meant}` : `It has ${names.join(", ")}`}.`,
+    );
+  return (
+    sentences.join(" ") ||
+    `A record has a value, which is null for a tombstone, and no fields but ${[...FIELDS].join(", ")}.` +
+      " Check their spelling. In writeAll, wrap each value, as in rows.map((value) => ({ value }))."
+  );
 }
 
 /** Returns the record as it was when the client took it. The program may use its objects for the next one. */

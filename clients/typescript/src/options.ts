@@ -38,9 +38,20 @@ export function checkedOptions<T extends object>(
   ) as Partial<T>;
 }
 
+/** Returns the known name that a refused one probably means. It can also be a longer or shorter form, as timestamp is of time. */
+export function nearestName(name: string, names: readonly string[]): string | undefined {
+  const overlaps = (a: string, b: string): boolean => b.length > 2 && (a.startsWith(b) || a.endsWith(b));
+  return (
+    names.find((known) => isMisspelling(name, known)) ??
+    names.find((known) => plain(name).endsWith(plain(known))) ??
+    names.find((known) => overlaps(plain(name), plain(known)) || overlaps(plain(known), plain(name)))
+  );
+}
+
+const plain = (text: string): string => text.toLowerCase().replace(/[-_ ]|ms$/g, "");
+
 /** Case, separators and the unit do not count. Beside them, one letter may be wrong, missing, added or swapped. */
 function isMisspelling(name: string, known: string): boolean {
-  const plain = (text: string): string => text.toLowerCase().replace(/[-_ ]|ms$/g, "");
   const [a, b] = [plain(name), plain(known)];
   let same = 0;
   while (same < a.length && a[same] === b[same]) {

@@ -107,6 +107,35 @@ test("a misspelled option is refused, and another unknown one gets one warning",
   assert.equal(warnings.callCount(), 1);
 });
 
+test("a write names each unknown option, and the nearest right one", async (t) => {
+  const { topic } = await start(t);
+  const meant = {
+    timestamp: "time",
+    timestampMs: "time",
+    partition_id: "partition",
+    partitionKey: "key",
+    header: "headers",
+    idempotency_key: "idempotencyKey",
+    unless_changed: "unlessChanged",
+  };
+  for (const [name, right] of Object.entries(meant)) {
+    const message = new RegExp(`write has no option ${name}\\. Write ${right}\\.(?!.*tombstone)`);
+    await assert.rejects(topic.write("a", { [name]: 1 }), { name: "WriteError", message });
+  }
+  await assert.rejects(
+    topic.write("a", { timestamp: 1, ttl: 1 }),
+    /Write time\. write has no option ttl\. It has key, /,
+  );
+  await assert.rejects(
+    topic.producer().send("a", { timestamp: 1 }),
+    /^TypeError: send has no option timestamp\. Write time\.$/,
+  );
+  await assert.rejects(topic.writeAll([{ value: 1, timestamp: 1 }]), /A record has no field timestamp\. Write time\./);
+  await assert.rejects(topic.writeAll([{ vaule: 1 }]), /A record has no field vaule\. Write value\./);
+  await assert.rejects(topic.writeAll([{ city: "Oslo", timestamp: 1 }]), /wrap each value/);
+  await assert.rejects(topic.write(undefined), /null for a tombstone/);
+});
+
 test("what is no time or limit is refused", async (t) => {
   const { topic } = await start(t);
   for (const value of [new Date("no"), { at: new Date("no") }]) {
