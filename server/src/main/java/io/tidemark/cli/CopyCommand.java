@@ -74,7 +74,7 @@ final class CopyCommand implements Callable<Integer> {
         LoggingSetup.setLevel(LogLevel.ERROR);
         try {
             LogCopy.Summary summary = copy(from, to);
-            print(summary, spec.commandLine().getOut());
+            print(summary, to, spec.commandLine().getOut());
             return summary.audit().findings().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         } catch (StartupException | RuntimeException e) {
             spec.commandLine()
@@ -116,7 +116,7 @@ final class CopyCommand implements Callable<Integer> {
         };
     }
 
-    private static void print(LogCopy.Summary summary, PrintWriter out) {
+    private static void print(LogCopy.Summary summary, StorageBackend to, PrintWriter out) {
         out.printf(
                 "copied    %,d topics, %,d items, %,d objects, %,d bytes%n",
                 summary.topics(), summary.items(), summary.objects(), summary.bytes());
@@ -132,7 +132,9 @@ final class CopyCommand implements Callable<Integer> {
                             (command.isPausedInSource() ? "  # paused in the source too: tidemark " : "  tidemark ")
                                     + Terminal.safe(forShell(command.words()))));
         }
-        out.println("\nUsers, ACLs and quotas apply only to servers: API Gateway ignores ACLs.");
+        if (!(to instanceof StorageBackend.Directory)) {
+            out.println("\nUsers, ACLs and quotas apply only to servers: API Gateway ignores ACLs.");
+        }
     }
 
     private static String forShell(List<String> words) {

@@ -74,7 +74,7 @@ class CopyCommandIT {
             URI url = aws.endpoint().orElseThrow();
             Path back = directory.resolve("back");
 
-            assertCopies(
+            String toTable = assertCopies(
                     "--data=" + sample.data(),
                     "--to-table=" + aws.table(),
                     "--to-bucket=" + aws.bucket(),
@@ -87,6 +87,7 @@ class CopyCommandIT {
                     "--endpoint=" + url,
                     "--deep");
 
+            assertThat(toTable).contains("API Gateway ignores ACLs");
             assertThat(DirectoryContent.of(sample.data())).isEqualTo(before);
             assertThat(AwsTestEndpoint.scan(aws)).isEqualTo(scanned);
             Map<ItemKey, Item> returned = AllItems.in(back);
@@ -107,11 +108,8 @@ class CopyCommandIT {
         Path copy = directory.resolve("new/copy");
 
         assertThat(assertCopies(from, "--to-data=" + copy))
-                .contains(
-                        "tidemark subscriptions resume ",
-                        "tidemark queues resume ",
-                        "tidemark tables enable ",
-                        "API Gateway ignores ACLs");
+                .contains("tidemark subscriptions resume ", "tidemark queues resume ", "tidemark tables enable ")
+                .doesNotContain("API Gateway");
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)))
                 .isEqualTo("rwx------");
