@@ -1,4 +1,7 @@
-# Lets one application write, look up and read one topic, and nothing else.
+# Lets one application write, look up and read one topic.
+#
+# It can still disturb other programs: a write can name the transactional id of another program. That opens its transaction,
+# whose timeout fences the program. Callers that must not be able to do that need deployments of their own, or a server with ACLs.
 #
 # Paths contain the topic, so the policy can name it. Only the partition is a wildcard. offsets:list has its topics in the
 # body, so it cannot be allowed for one topic. Use GET …/offset instead, which looks up one partition.
