@@ -533,10 +533,17 @@ paths:
           in: query
           description: maximum number of records in one page; by default, as many as fit into an answer
           schema: {type: integer, format: int32, minimum: 1}
+        - name: max_bytes
+          in: query
+          description: |
+            Ends the page when its records need about this many bytes, but not before its first record. It makes no record
+            `too_large`.
+          schema: {type: integer, format: int32, minimum: 1}
+        - $ref: "#/components/parameters/split_bytes"
         - name: page_token
           in: query
           description: |
-            From the page before; only `limit`, `max_wait_ms` and the formats may differ from the first request. A read
+            From the page before; only `limit`, `max_bytes`, `split_bytes`, `max_wait_ms` and the formats may differ from the first request. A read
             that follows can begin with `latest`, to get only the records that are appended from now on.
             A token above the end of a restored log gets status 400.
           schema: {type: string}
@@ -654,8 +661,13 @@ paths:
         - $ref: "#/components/parameters/decimal_mark"
         - name: page_token
           in: query
-          description: from the answer before; no other parameter may differ from the first request
+          description: from the answer before; only `split_bytes` and `limit` may differ from the first request
           schema: {type: string}
+        - $ref: "#/components/parameters/split_bytes"
+        - name: limit
+          in: query
+          description: only with `split_bytes`; the most splits in the plan, which never has more than 1,000
+          schema: {type: integer, format: int32, minimum: 1}
       responses:
         "200":
           description: the buckets, from old to new, with the empty ones
@@ -3019,6 +3031,14 @@ components:
       description: which records the reader can see
       schema:
         $ref: "#/components/schemas/IsolationLevel"
+    split_bytes:
+      name: split_bytes
+      in: query
+      description: |
+        Asks for a *plan* in place of records or further counts. The plan cuts what `page_token` has left, or else the whole
+        range, into `splits` that can be read side by side. A split has at most this many stored bytes, or one block. A plan
+        has at most `limit` splits, and never more than 2,000. Its `next_page_token` has the rest. A plan is always JSON.
+      schema: {type: integer, format: int64, minimum: 1}
     range_from:
       name: from
       in: query
@@ -5159,6 +5179,8 @@ components:
           $ref: "#/components/schemas/RangeOrder"
         follow: {type: [boolean, "null"]}
         limit: {type: [integer, "null"], format: int32, minimum: 1}
+        max_bytes: {type: [integer, "null"], format: int32, minimum: 1}
+        split_bytes: {type: [integer, "null"], format: int64, minimum: 1}
         page_token: {type: [string, "null"]}
         key_format:
           $ref: "#/components/schemas/Format"
@@ -5218,10 +5240,68 @@ components:
             $ref: "#/components/schemas/LostOffsets"
         uncompared:
           $ref: "#/components/schemas/Uncompared"
+        max_parallel:
+          $ref: "#/components/schemas/MaxParallel"
+        max_parallel_setting:
+          $ref: "#/components/schemas/MaxParallelSetting"
+        read_bytes:
+          $ref: "#/components/schemas/ReadBytes"
+        splits:
+          $ref: "#/components/schemas/Splits"
         data:
           type: array
           items:
             $ref: "#/components/schemas/RangeRecord"
+      additionalProperties: false
+    MaxParallel:
+      description: |
+        How many splits of this read a caller should send at once. A plan has it. So has a page, or the histogram of a search,
+        that goes on, unless it has caught up or has used the key index.
+      type: integer
+      format: int32
+      minimum: 1
+    MaxParallelSetting:
+      description: only in a plan of AWS Lambda; the input of the Terraform module that sets `max_parallel`
+      type: string
+    ReadBytes:
+      description: the stored bytes that this request has read; with `max_parallel`, but not in a plan
+      type: integer
+      format: int64
+      minimum: 0
+    Splits:
+      description: |
+        Only in a plan: by partition, and in each partition in the order of the read. Read each `page_token` with the parameters
+        of the plan, but without `split_bytes` and `follow`, until an answer has no `next_page_token`. Send the header
+        `Priority: u=7`, so that a server lets writes go first. For a histogram, add the last answer of each split to the `data`
+        and `uncompared` of the last plan, which count only what came before the first plan.
+      type: array
+      items:
+        $ref: "#/components/schemas/Split"
+    Split:
+      description: the offsets from `from_offset` up to but not including `to_offset`
+      type: object
+      required: [partition_id, from_offset, to_offset, bytes, time]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        from_offset:
+          $ref: "#/components/schemas/Offset"
+        to_offset:
+          $ref: "#/components/schemas/Offset"
+        bytes:
+          description: the size of the stored batches that may have the wanted times; an estimate without `page_token`
+          type: integer
+          format: int64
+          minimum: 0
+        time:
+          description: |
+            Epoch milliseconds: the smallest timestamp of the split, but never below that of the split before it. With
+            `order=newest`, no record in the split or below it is later.
+          type: integer
+          format: int64
+        page_token:
+          description: absent in the uncut rest of a partition, which the `next_page_token` of the plan has
+          type: string
       additionalProperties: false
     Uncompared:
       description: |
@@ -5292,13 +5372,21 @@ components:
       properties:
         kind: {const: KafkaRecordHistogram}
         exact:
-          description: whether `at_least` equals `at_most` in all buckets
+          description: whether `at_least` equals `at_most` in all buckets; false in a plan
           type: boolean
         next_page_token:
           description: present if another request can count further
           type: string
         uncompared:
           $ref: "#/components/schemas/Uncompared"
+        max_parallel:
+          $ref: "#/components/schemas/MaxParallel"
+        max_parallel_setting:
+          $ref: "#/components/schemas/MaxParallelSetting"
+        read_bytes:
+          $ref: "#/components/schemas/ReadBytes"
+        splits:
+          $ref: "#/components/schemas/Splits"
         data:
           type: array
           items:

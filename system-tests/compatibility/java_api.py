@@ -28,6 +28,7 @@ ENTRANCES = {
 # Methods of Tidemark that only the server uses.
 PLUMBING = (
     "prefetcher()",
+    "ranges()",
     "memoryPools()",
     "userKeys()",
     "conditionalWrites()",

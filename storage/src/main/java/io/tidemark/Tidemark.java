@@ -514,6 +514,11 @@ public final class Tidemark {
         return ranges.histogram(query, unit, zone, pageToken, deadline, searched);
     }
 
+    /** Returns the object that cuts reads into splits. It is internal, and may change. */
+    public TimeRangeService ranges() {
+        return ranges;
+    }
+
     /** Returns the object that reads batches in the background, for {@link #fetch(List, int, IntFunction)}. */
     public FetchPrefetcher prefetcher() {
         return prefetcher;

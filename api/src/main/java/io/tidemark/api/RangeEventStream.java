@@ -33,6 +33,7 @@ final class RangeEventStream {
     private final Supplier<RangeQuery> queries;
     private final RangeSelection selection;
     private final int pageRecords;
+    private final int pageBytes;
     private final Supplier<RangePageJson> pages;
     private final LongConsumer searched;
 
@@ -40,12 +41,14 @@ final class RangeEventStream {
             Tidemark tidemark,
             Supplier<RangeQuery> queries,
             int pageRecords,
+            int pageBytes,
             Supplier<RangePageJson> pages,
             LongConsumer searched) {
         this.tidemark = tidemark;
         this.queries = queries;
         this.selection = queries.get().selection();
         this.pageRecords = pageRecords;
+        this.pageBytes = pageBytes;
         this.pages = pages;
         this.searched = searched;
     }
@@ -60,7 +63,11 @@ final class RangeEventStream {
 
     private ResultOrError<ApiReply> read(Optional<String> token) {
         RangePageJson json = pages.get();
-        return tidemark.readRange(queries.get(), token, json.limits(pageRecords, RequestDeadline.NONE), searched)
+        return tidemark.readRange(
+                        queries.get(),
+                        token,
+                        json.limits(pageRecords, RequestDeadline.NONE).withPageBytes(pageBytes),
+                        searched)
                 .map(page -> send(page, json));
     }
 

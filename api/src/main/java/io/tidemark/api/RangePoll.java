@@ -77,7 +77,14 @@ final class RangePoll {
         uncompared = uncompared.plus(page.uncompared());
         ApiReply reply = answer.writer()
                 .apply(new RangePage(
-                        page.records(), page.nextToken(), page.lost(), page.caughtUp(), retryAfter, start, uncompared));
+                        page.records(),
+                        page.nextToken(),
+                        page.lost(),
+                        page.caughtUp(),
+                        retryAfter,
+                        start,
+                        uncompared,
+                        page.readBytes()));
         leftMs = Math.min(
                 leftMs, Duration.between(service.clock().instant(), end).toMillis());
         if (pauseMs == 0 || !page.lost().isEmpty() || leftMs <= 0) {

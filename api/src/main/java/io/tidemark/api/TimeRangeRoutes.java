@@ -26,6 +26,7 @@ import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
+import io.tidemark.range.SplitPlan;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.schemas.registry.SchemaLookup;
@@ -62,10 +63,14 @@ final class TimeRangeRoutes {
             "month", ChronoUnit.MONTHS,
             "year", ChronoUnit.YEARS);
 
+    /** A server lets the splits of all readers wait for its cores, so the number only has to keep them busy. */
+    private static final int MAX_PARALLEL_ON_A_SERVER = 32;
+
     private final HandlerDependencies service;
     private final Tidemark tidemark;
     private final SchemaLookup schemas;
     private final boolean isServer;
+    private final int maxParallel;
 
     /** @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread. */
     TimeRangeRoutes(HandlerDependencies service, boolean isServer) {
@@ -73,6 +78,7 @@ final class TimeRangeRoutes {
         this.tidemark = service.tidemark();
         this.schemas = service.schemas().lookup();
         this.isServer = isServer;
+        this.maxParallel = isServer ? MAX_PARALLEL_ON_A_SERVER : service.maxParallelReads();
     }
 
     Map<String, RouteHandler> byId() {
@@ -111,10 +117,19 @@ final class TimeRangeRoutes {
                 .orElse(Integer.MAX_VALUE);
         Duration maxWait = maxWait(request, parameters, follows);
         Optional<String> token = parameters.text("page_token");
+        int pageBytes = parameters
+                .number("max_bytes", 1, Integer.MAX_VALUE)
+                .orElse((long) Integer.MAX_VALUE)
+                .intValue();
+        Optional<SplitPlan.Limits> splits = splitLimits(request, parameters);
+        if (splits.isPresent()) {
+            return plan(request, parameters, queries.get(), splits.get());
+        }
         FunctionInvocation invocation = request.invocation();
         LongConsumer searched = invocation.beginSearch();
         if (isStream) {
-            return new RangeEventStream(tidemark, queries, limit, () -> new RangePageJson(form, schemas), searched)
+            return new RangeEventStream(
+                            tidemark, queries, limit, pageBytes, () -> new RangePageJson(form, schemas), searched)
                     .start(request.header("last-event-id")
                             .filter(id -> !id.isEmpty())
                             .or(() -> token));
@@ -125,18 +140,65 @@ final class TimeRangeRoutes {
                     PageLimits limits = isBinary
                             ? BinaryRangePage.limits(limit, invocation.deadline())
                             : json.limits(limit, invocation.deadline());
-                    RangePage found =
-                            HttpErrorConverter.valueOf(tidemark.readRange(queries.get(), next, limits, searched));
+                    RangePage found = HttpErrorConverter.valueOf(
+                            tidemark.readRange(queries.get(), next, limits.withPageBytes(pageBytes), searched));
                     invocation.add(InvocationMetric.RECORDS, found.records().size());
                     return new RangePoll.Answer(
                             found,
                             page -> isBinary
-                                    ? ApiReply.binary(
-                                            BinaryRangePage.of(page, follows).encode())
-                                    : ApiReply.json(200, json.page(page, follows)));
+                                    ? ApiReply.binary(BinaryRangePage.of(page, follows, maxParallel)
+                                            .encode())
+                                    : ApiReply.json(200, json.page(page, follows, maxParallel)));
                 })
                 .next(token);
         return isServer ? reply : reply.awaitLast();
+    }
+
+    private static Optional<SplitPlan.Limits> splitLimits(ApiRequest request, QueryParameters parameters) {
+        long limit = parameters.number("limit", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE);
+        return parameters
+                .number("split_bytes", 1, Long.MAX_VALUE)
+                .map(bytes -> new SplitPlan.Limits(
+                        bytes,
+                        (int) Math.min(limit, SplitPlan.MAX_SPLITS),
+                        request.invocation().deadline()));
+    }
+
+    private ApiReply plan(ApiRequest request, QueryParameters parameters, RangeQuery query, SplitPlan.Limits limits) {
+        Optional<String> token = parameters.text("page_token");
+        if (request.answerType() != MediaType.JSON) {
+            throw parameters.invalid("split_bytes", "gives a plan, which is JSON: send Accept: application/json");
+        }
+        if (token.equals(Optional.of("latest"))) {
+            throw parameters.invalid(
+                    "split_bytes", "cuts stored records, and page_token=latest has none: leave out one of them");
+        }
+        SplitPlan plan = HttpErrorConverter.valueOf(tidemark.ranges().plan(query, token, limits));
+        ObjectNode json = StrictJsonMapper.object().put("kind", "KafkaRecordPage");
+        plan.nextToken().ifPresent(next -> json.put("next_page_token", next));
+        if (query.follows() && plan.isComplete()) {
+            json.put("caught_up", true);
+        }
+        json.putArray("data");
+        return ApiReply.json(200, withSplits(json, plan));
+    }
+
+    private ObjectNode withSplits(ObjectNode json, SplitPlan plan) {
+        json.put("max_parallel", maxParallel);
+        if (!isServer) {
+            json.put("max_parallel_setting", "max_parallel_reads");
+        }
+        ArrayNode splits = json.putArray("splits");
+        for (SplitPlan.Split split : plan.splits()) {
+            ObjectNode entry = splits.addObject()
+                    .put("partition_id", split.partition())
+                    .put("from_offset", split.from())
+                    .put("to_offset", split.to())
+                    .put("bytes", split.bytes())
+                    .put("time", split.timeMs());
+            split.token().ifPresent(token -> entry.put("page_token", token));
+        }
+        return json;
     }
 
     private static Duration maxWait(ApiRequest request, QueryParameters parameters, boolean follows) {
@@ -185,15 +247,35 @@ final class TimeRangeRoutes {
         RangeQuery query =
                 query(parameters, selection(request, parameters), RangeQuery.Order.PARTITION, /* follows= */ false);
         Optional<String> pageToken = parameters.text("page_token");
+        Optional<SplitPlan.Limits> splits = splitLimits(request, parameters);
+        if (splits.isPresent()) {
+            SplitPlan plan = HttpErrorConverter.valueOf(
+                    unit.isPresent()
+                            ? tidemark.ranges().plan(query, unit.get(), zone(parameters), pageToken, splits.get())
+                            : tidemark.ranges().plan(query, (int) buckets, pageToken, splits.get()));
+            return ApiReply.json(
+                    200, withSplits(json(plan.counted().orElseThrow()).put("exact", false), plan));
+        }
+        if (parameters.text("limit").isPresent()) {
+            throw parameters.invalid(
+                    "limit", "is the number of splits, and needs split_bytes: a histogram counts all records");
+        }
         RequestDeadline deadline = request.invocation().deadline();
         LongConsumer searched = request.invocation().beginSearch();
         Histogram histogram = HttpErrorConverter.valueOf(
                 unit.isPresent()
                         ? tidemark.histogram(query, unit.get(), zone(parameters), pageToken, deadline, searched)
                         : tidemark.histogram(query, (int) buckets, pageToken, deadline, searched));
+        return ApiReply.json(200, json(histogram));
+    }
+
+    private ObjectNode json(Histogram histogram) {
         ObjectNode json =
                 StrictJsonMapper.object().put("kind", "KafkaRecordHistogram").put("exact", histogram.isExact());
         histogram.nextToken().ifPresent(token -> json.put("next_page_token", token));
+        histogram
+                .readBytes()
+                .ifPresent(bytes -> json.put("max_parallel", maxParallel).put("read_bytes", bytes));
         if (histogram.uncompared().count() > 0) {
             json.set("uncompared", RangePageJson.uncompared(histogram.uncompared()));
         }
@@ -205,7 +287,7 @@ final class TimeRangeRoutes {
                         .put("to", bucket.toMs())
                         .put("at_least", bucket.atLeast())
                         .put("at_most", bucket.atMost()));
-        return ApiReply.json(200, json);
+        return json;
     }
 
     private static ZoneId zone(QueryParameters parameters) {

@@ -39,7 +39,8 @@ record FunctionSettings(
         Duration maintenanceMargin,
         Optional<MetricLogLine> metrics,
         MaintenanceSettings maintenance,
-        DeliverySettings delivery) {
+        DeliverySettings delivery,
+        int maxParallelReads) {
     static final String HANDLER = "QUARKUS_LAMBDA_HANDLER";
     static final String STORE = "TIDEMARK_STORE";
     static final String NATIVE_CIPHER = "TIDEMARK_NATIVE_CIPHER";
@@ -48,6 +49,7 @@ record FunctionSettings(
     static final String MAINTENANCE_PARALLEL = "TIDEMARK_MAINTENANCE_PARALLEL";
     static final String MERGE_MAX_AGE_MINUTES = "TIDEMARK_MERGE_MAX_AGE_MINUTES";
     static final String SWEEP_GRACE_MINUTES = "TIDEMARK_SWEEP_GRACE_MINUTES";
+    static final String MAX_PARALLEL_READS = "TIDEMARK_MAX_PARALLEL_READS";
 
     /** Names of the handlers that call other Lambda functions. */
     static final List<String> DELIVERY_HANDLERS = List.of("wake", "deliver");
@@ -101,7 +103,8 @@ record FunctionSettings(
                         DEFAULT_MAINTENANCE_MARGIN_MS)),
                 MetricSettings.of(variables),
                 StoreLimitVariables.withCapacity(maintenance(variables), variables),
-                DeliveryVariables.read(variables, clusterId));
+                DeliveryVariables.read(variables, clusterId),
+                variables.number(MAX_PARALLEL_READS, 1, 1_000, HandlerDependencies.DEFAULT_MAX_PARALLEL_READS));
     }
 
     private static MaintenanceSettings maintenance(EnvironmentVariables variables) {

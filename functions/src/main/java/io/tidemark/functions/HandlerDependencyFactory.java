@@ -105,7 +105,8 @@ final class HandlerDependencyFactory {
         LayoutCheck.refuseNewerLayout(items, environment);
         HandlerDependencies service = connect(
                         objects, items, environment, settings, settings.clusterId(), System.out::println)
-                .with(delivery(settings));
+                .with(delivery(settings))
+                .withMaxParallelReads(settings.maxParallelReads());
         snapStartHooks = Optional.of(new SnapStartHooks(service, priming(objects, items, environment, settings)));
         return service;
     }

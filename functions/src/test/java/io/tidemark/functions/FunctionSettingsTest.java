@@ -83,6 +83,7 @@ class FunctionSettingsTest {
         variables.put("TIDEMARK_SUBSCRIBER_FUNCTIONS", "arn:a,arn:b");
         variables.put("TIDEMARK_MAX_SUBSCRIBED_PARTITIONS", "7");
         variables.put("TIDEMARK_DELIVER_FUNCTION", "prod-deliver:live");
+        variables.put("TIDEMARK_MAX_PARALLEL_READS", "400");
         AwsSettings.AwsCallLimits limits = new AwsSettings.AwsCallLimits(
                 Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(7), 4, 128);
         AwsSettings aws = new AwsSettings(
@@ -104,7 +105,8 @@ class FunctionSettingsTest {
                                 "Logs/Tidemark", "prod-fetch", Map.of("Stage", "prod", "Team", "data platform"))),
                         new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 16, false)
                                 .withCapacity(80, 40),
-                        new DeliverySettings(List.of("arn:a", "arn:b"), 7, "prod-deliver:live", "prod_1")));
+                        new DeliverySettings(List.of("arn:a", "arn:b"), 7, "prod-deliver:live", "prod_1"),
+                        400));
     }
 
     @Test

@@ -24,6 +24,16 @@ record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int next
 
     private static final int UNCOMPARED_NUMBERS = 3 + 3 * (1 + Uncompared.Example.MAX_CHARS);
 
+    /** Returns those of the selected partitions that are left to count. */
+    List<PartitionTurn> turns(List<Integer> partitions) {
+        return Stream.concat(
+                        begun.stream().map(PartitionTurn::of),
+                        partitions.stream()
+                                .filter(partition -> partition >= nextPartition)
+                                .map(partition -> new PartitionTurn(partition, Optional.empty())))
+                .toList();
+    }
+
     /** Returns how many numbers {@link #write} writes at most. */
     int numbers() {
         return UNCOMPARED_NUMBERS + 3 + 2 * counted.buckets().size() + PartitionCursor.NUMBERS * begun.size();

@@ -69,7 +69,7 @@ final class Forecast {
 
     synchronized Demand demand(Filled page) {
         double recordsPerMatch = (before.searched() + searched + 1.0) / (before.matches() + matches + 1);
-        double freeBytes = Math.max(0, limits.maxBytes() - page.bytes());
+        double freeBytes = Math.max(0, limits.pageBytes() - page.bytes());
         double room = (limits.maxRecords() - page.records()) * (limits.maxRecords() > SMALL_PAGE_RECORDS ? MARGIN : 1);
         double bytes = (double) GROWTH * usedBytes;
         if (recordBytes(page) > 0) {

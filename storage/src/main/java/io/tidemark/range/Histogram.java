@@ -2,14 +2,17 @@ package io.tidemark.range;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The numbers of records in consecutive time ranges: of equal width, or units of the calendar.
  *
  * @param nextToken present if another call can count further. Its histogram replaces this one.
  * @param uncompared of the records that this call and those before it have passed
+ * @param readBytes the stored bytes that this call has read; only for a search that goes on, and has not used the key index
  */
-public record Histogram(List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared) {
+public record Histogram(
+        List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared, OptionalLong readBytes) {
     public static final int MAX_BUCKETS = 1_000;
 
     /**
@@ -20,6 +23,11 @@ public record Histogram(List<Bucket> buckets, Optional<String> nextToken, Uncomp
 
     public Histogram {
         buckets = List.copyOf(buckets);
+    }
+
+    /** Creates a histogram that does not say how much it has read. */
+    public Histogram(List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared) {
+        this(buckets, nextToken, uncompared, OptionalLong.empty());
     }
 
     /** Creates a histogram that has compared all its records. */

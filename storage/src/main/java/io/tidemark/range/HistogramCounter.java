@@ -1,6 +1,5 @@
 package io.tidemark.range;
 
-import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.range.PartitionCounter.Duty;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /** Counts the matches of a query in buckets, for one page of a histogram. Used once. */
@@ -41,20 +41,22 @@ final class HistogramCounter {
         this.estimating = new ReadBudget(clock, deadline, partitions.size(), ReadBudget.MAX_TIME, searched);
     }
 
-    ResultOrError<Histogram> firstPage() {
-        return emptyCounts().map(counts -> nextPage(new CountProgress(counts, List.of(), 0, Uncompared.NONE)));
+    /** Fixes the buckets. */
+    ResultOrError<CountProgress> begin() {
+        return emptyCounts().map(counts -> new CountProgress(counts, List.of(), 0, Uncompared.NONE));
     }
 
     /** Counts the partitions in groups. Once a group is left unfinished, the later ones only give their bounds. */
     Histogram nextPage(CountProgress before) {
         BucketCounts counted = before.counted();
         BucketCounts bounds = counted.emptyCopy();
-        List<Turn> turns = turns(before);
+        List<PartitionTurn> turns = before.turns(partitions);
         List<PartitionCursor> begun = new ArrayList<>();
         int nextPartition = before.nextPartition();
         Uncompared uncompared = before.uncompared();
         for (int from = 0; from < turns.size(); from += TopicSnapshots.PARTITIONS_AT_ONCE) {
-            List<Turn> group = turns.subList(from, Math.min(from + TopicSnapshots.PARTITIONS_AT_ONCE, turns.size()));
+            List<PartitionTurn> group =
+                    turns.subList(from, Math.min(from + TopicSnapshots.PARTITIONS_AT_ONCE, turns.size()));
             Duty duty = begun.isEmpty() ? Duty.COUNT : Duty.ESTIMATE;
             for (PartitionCounter.Result result : snapshots.inParallel(
                     group,
@@ -81,35 +83,19 @@ final class HistogramCounter {
                                 query,
                                 bucketing,
                                 new CountProgress(counted, begun, nextPartition, uncompared))),
-                        uncompared);
+                        uncompared,
+                        query.testsContent() ? snapshots.readBytes(query, counting) : OptionalLong.empty());
     }
 
-    /** A partition that is left to count. It has a cursor if it is begun. */
-    private record Turn(int partition, Optional<PartitionCursor> cursor) {}
-
-    private List<Turn> turns(CountProgress progress) {
-        List<Turn> turns = new ArrayList<>();
-        progress.begun().forEach(cursor -> turns.add(new Turn(cursor.partition(), Optional.of(cursor))));
-        partitions.stream()
-                .filter(partition -> partition >= progress.nextPartition())
-                .forEach(partition -> turns.add(new Turn(partition, Optional.empty())));
-        return turns;
-    }
-
-    private PartitionCounter.Result count(Turn turn, Duty duty, BucketCounts buckets, int sharing) {
+    private PartitionCounter.Result count(PartitionTurn turn, Duty duty, BucketCounts buckets, int sharing) {
         return snapshots.read(
                 turn.partition(),
                 snapshot -> new PartitionCounter(query, buckets, counting, sharing, duty)
                         .count(
                                 snapshot,
-                                turn.cursor().orElseGet(() -> start(turn.partition(), snapshot, buckets.times())),
+                                turn.cursor().orElseGet(() -> PartitionCursor.first(snapshot, query, buckets.times())),
                                 estimating,
                                 snapshots.newSearch(query, estimating)));
-    }
-
-    private PartitionCursor start(int partition, PartitionSnapshot snapshot, TimeRange times) {
-        Offsets offsets = LogStretch.offsetsOf(snapshot, times, selection.isolation());
-        return new PartitionCursor(partition, offsets.from(), offsets.end(), 0);
     }
 
     /** A missing bound comes from the records, and is rounded to a whole bucket. */

@@ -220,9 +220,14 @@ final class LogStretch {
     boolean showsAllOf(BatchByteRange range, IsolationLevel isolation) {
         return offsets.contains(range.baseOffset())
                 && offsets.contains(range.lastOffset())
-                && (isolation == IsolationLevel.READ_UNCOMMITTED
-                        || aborts.stream()
-                                .noneMatch(abort -> abort.firstOffset() <= range.lastOffset()
-                                        && abort.markerOffset() > range.baseOffset()));
+                && !mayHide(range, isolation);
+    }
+
+    /** Returns whether the range may have aborted records that a reader does not get. */
+    boolean mayHide(BatchByteRange range, IsolationLevel isolation) {
+        return isolation == IsolationLevel.READ_COMMITTED
+                && aborts.stream()
+                        .anyMatch(abort ->
+                                abort.firstOffset() <= range.lastOffset() && abort.markerOffset() > range.baseOffset());
     }
 }

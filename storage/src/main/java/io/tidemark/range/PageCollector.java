@@ -96,7 +96,7 @@ final class PageCollector {
     }
 
     private boolean fits(PartitionScanner.Match match) {
-        return records.isEmpty() || sizeBytes + match.sizeBytes() <= limits.maxBytes();
+        return records.isEmpty() || sizeBytes + match.sizeBytes() <= limits.pageBytes();
     }
 
     private void take(PartitionScanner.Match match) {

@@ -19,6 +19,15 @@ record PartitionCursor(int partition, long next, long end, long timeMs) {
     /** How many numbers a token has for one cursor. */
     static final int NUMBERS = 4;
 
+    /** Fixes the end of a partition, and begins where the time index allows it. */
+    static PartitionCursor first(PartitionSnapshot snapshot, RangeQuery query, TimeRange times) {
+        Offsets offsets =
+                LogStretch.offsetsOf(snapshot, times, query.selection().isolation());
+        long timeMs =
+                query.isBackward() ? Math.min(times.highestMs(), snapshot.head().maxTimestampMs()) : times.lowestMs();
+        return new PartitionCursor(snapshot.partition().partition(), offsets.from(), offsets.end(), timeMs);
+    }
+
     boolean isFinished() {
         return next >= end;
     }

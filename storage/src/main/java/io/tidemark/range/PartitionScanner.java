@@ -354,8 +354,13 @@ final class PartitionScanner {
         passSkipped(current);
         current.throwIfStuck();
         if (!current.listed().isEmpty()) {
-            if (!unread.isBackward()) {
-                timeMs = Math.max(timeMs, current.listed().get(0).minTimestampMs());
+            BatchByteRange first = current.listed().get(0);
+            // Behind an aborted range, the next record can be older. Only a search may pass over that.
+            if (!unread.isBackward()
+                    && (query.testsContent()
+                            || !current.stretch()
+                                    .mayHide(first, query.selection().isolation()))) {
+                timeMs = Math.max(timeMs, first.minTimestampMs());
             }
             stepRanges = readsSingleRanges ? 1 : current.countForStep(stepRecords - recordsInSteps, unread);
         }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A page of a time range. It can be empty although more records follow.
@@ -17,6 +18,8 @@ import java.util.Optional;
  *     and has no records.
  * @param start only on the first page of a read, and if it follows, on the page after one that has caught up
  * @param uncompared of the records that this page has passed. The sum of all pages has each record once.
+ * @param readBytes the stored bytes that the page has read. Empty if it has caught up or has used the key index, because the
+ *     rest of such a read gains nothing from splits.
  */
 public record RangePage(
         List<RangeRecord> records,
@@ -25,7 +28,8 @@ public record RangePage(
         Map<Integer, Long> caughtUp,
         Duration retryAfter,
         Optional<Start> start,
-        Uncompared uncompared) {
+        Uncompared uncompared,
+        OptionalLong readBytes) {
     /** The offsets from {@code from} up to, but not including, {@code to}. */
     public record LostOffsets(int partition, long from, long to) {}
 
@@ -46,6 +50,18 @@ public record RangePage(
         records = List.copyOf(records);
         lost = List.copyOf(lost);
         caughtUp = Map.copyOf(caughtUp);
+    }
+
+    /** Creates a page that does not say how much it has read. */
+    public RangePage(
+            List<RangeRecord> records,
+            Optional<String> nextToken,
+            List<LostOffsets> lost,
+            Map<Integer, Long> caughtUp,
+            Duration retryAfter,
+            Optional<Start> start,
+            Uncompared uncompared) {
+        this(records, nextToken, lost, caughtUp, retryAfter, start, uncompared, OptionalLong.empty());
     }
 
     /** Creates a page that has compared all its records. */

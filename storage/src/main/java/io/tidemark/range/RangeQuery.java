@@ -63,6 +63,10 @@ public record RangeQuery(
         NEWEST
     }
 
+    RangeQuery withoutFollowing() {
+        return new RangeQuery(selection, contains, order, /* follows= */ false, ignoresCase, filter, orContains);
+    }
+
     boolean isBackward() {
         return order == Order.NEWEST;
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -111,7 +112,8 @@ final class RangeReader {
                         page.caughtUp(),
                         page.retryAfter(),
                         Optional.empty(),
-                        page.uncompared());
+                        page.uncompared(),
+                        page.readBytes());
     }
 
     /** Fixes the end of a partition. Starts at the given offset, or else where the time index allows it. */
@@ -119,16 +121,10 @@ final class RangeReader {
         TimeRange times = query.selection().times();
         IsolationLevel isolation = query.selection().isolation();
         return read(partition, snapshot -> {
-            Offsets offsets = offset.map(
-                            next -> Offsets.forward(next, Math.max(next, LogStretch.endOf(snapshot, isolation))))
-                    .orElseGet(() -> LogStretch.offsetsOf(snapshot, times, isolation));
-            long timeMs = query.isBackward()
-                    ? Math.min(times.highestMs(), snapshot.head().maxTimestampMs())
-                    : times.lowestMs();
-            return scanner(
-                    new PartitionCursor(partition, offsets.from(), offsets.end(), timeMs),
-                    Optional.of(snapshot),
-                    partitions.size());
+            PartitionCursor cursor = offset.map(next -> new PartitionCursor(
+                            partition, next, Math.max(next, LogStretch.endOf(snapshot, isolation)), times.lowestMs()))
+                    .orElseGet(() -> PartitionCursor.first(snapshot, query, times));
+            return scanner(cursor, Optional.of(snapshot), partitions.size());
         });
     }
 
@@ -146,7 +142,7 @@ final class RangeReader {
         // One partition usually has all records of a key.
         PartitionScanner.Share share = new PartitionScanner.Share(
                 keys.usesIndex() ? limits.maxRecords() : (limits.maxRecords() - 1) / sharing + 1,
-                Math.min(limits.maxBytes(), WAITING_BYTES / sharing),
+                Math.min(limits.pageBytes(), WAITING_BYTES / sharing),
                 emptyRecordBytes);
         Supplier<PartitionSnapshot> fresh = () -> read(cursor.partition(), cursor::checked);
         snapshot.ifPresent(cursor::checked);
@@ -172,7 +168,10 @@ final class RangeReader {
                 caughtUp,
                 records.isEmpty() && !caughtUp.isEmpty() ? pause() : Duration.ZERO,
                 start,
-                scanners.stream().map(PartitionScanner::uncompared).reduce(Uncompared.NONE, Uncompared::plus));
+                scanners.stream().map(PartitionScanner::uncompared).reduce(Uncompared.NONE, Uncompared::plus),
+                cursors.stream().allMatch(PartitionCursor::isFinished)
+                        ? OptionalLong.empty()
+                        : snapshots.readBytes(query, budget));
     }
 
     private Duration pause() {

@@ -20,6 +20,7 @@ final class ReadBudget {
     private final Instant end;
     private final RequestDeadline deadline;
     private final AtomicLong bytesLeft;
+    private final AtomicLong spentBytes = new AtomicLong();
     private final LongConsumer searched;
 
     ReadBudget(Clock clock, RequestDeadline deadline, int partitions, Duration time, LongConsumer searched) {
@@ -32,6 +33,11 @@ final class ReadBudget {
 
     void spend(long bytes) {
         bytesLeft.addAndGet(-bytes);
+        spentBytes.addAndGet(bytes);
+    }
+
+    long spentBytes() {
+        return spentBytes.get();
     }
 
     /** Tells the caller of bytes that were read, and that the size of the answer does not show. */

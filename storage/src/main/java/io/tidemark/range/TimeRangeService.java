@@ -105,10 +105,52 @@ public final class TimeRangeService {
         return withTopic(query.selection(), Optional.empty(), snapshots -> {
             HistogramCounter pages =
                     new HistogramCounter(snapshots, query, bucketing, deadline, searched, environment.clock());
+            return progress(snapshots, query, bucketing, pageToken, pages).map(pages::nextPage);
+        });
+    }
+
+    private static ResultOrError<CountProgress> progress(
+            TopicSnapshots snapshots,
+            RangeQuery query,
+            Bucketing bucketing,
+            Optional<String> token,
+            HistogramCounter pages) {
+        return token.map(text -> PageToken.decode(snapshots.topic(), query, bucketing, text))
+                .orElseGet(pages::begin);
+    }
+
+    /** Cuts what is left of a read into splits. Without a token, it fixes the ends as a first page does. */
+    public ResultOrError<SplitPlan> plan(RangeQuery query, Optional<String> pageToken, SplitPlan.Limits limits) {
+        return withTopic(query.selection(), Optional.empty(), snapshots -> {
+            SplitPlanner planner = new SplitPlanner(snapshots, query, limits, environment.clock());
             return pageToken.isEmpty()
-                    ? pages.firstPage()
-                    : PageToken.decode(snapshots.topic(), query, bucketing, pageToken.get())
-                            .map(pages::nextPage);
+                    ? ResultOrError.of(planner.ofRead())
+                    : PageToken.decode(snapshots.topic(), query, pageToken.get())
+                            .map(cursors -> planner.ofRead(
+                                    cursors.stream().map(PartitionTurn::of).toList()));
+        });
+    }
+
+    /** Cuts what is left of a histogram with buckets of equal width into splits. */
+    public ResultOrError<SplitPlan> plan(
+            RangeQuery query, int buckets, Optional<String> pageToken, SplitPlan.Limits limits) {
+        return plan(query, new Bucketing.Equal(buckets), pageToken, limits);
+    }
+
+    /** Cuts what is left of a histogram with units of the calendar into splits. */
+    public ResultOrError<SplitPlan> plan(
+            RangeQuery query, ChronoUnit unit, ZoneId zone, Optional<String> pageToken, SplitPlan.Limits limits) {
+        return plan(query, new CalendarBuckets(unit, zone), pageToken, limits);
+    }
+
+    private ResultOrError<SplitPlan> plan(
+            RangeQuery query, Bucketing bucketing, Optional<String> pageToken, SplitPlan.Limits limits) {
+        return withTopic(query.selection(), Optional.empty(), snapshots -> {
+            HistogramCounter pages = new HistogramCounter(
+                    snapshots, query, bucketing, limits.deadline(), bytes -> {}, environment.clock());
+            SplitPlanner planner = new SplitPlanner(snapshots, query, limits, environment.clock());
+            return progress(snapshots, query, bucketing, pageToken, pages)
+                    .map(progress -> planner.ofHistogram(bucketing, progress));
         });
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.topic.Topic;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -22,6 +23,17 @@ record TopicSnapshots(Topic topic, PartitionReader reader, EarlyDownloads downlo
     /** Calls the query with a new snapshot, and again if maintenance moves the data meanwhile. */
     <T> T read(int partition, Function<PartitionSnapshot, T> query) {
         return reader.read(topic.partition(partition), query).orElseThrow(MissingHeadException::new);
+    }
+
+    /** Works like {@link #read(int, Function)}, but first tries a snapshot of this call. */
+    <T> T read(PartitionSnapshot known, Function<PartitionSnapshot, T> query) {
+        return PartitionReader.tryOnce(() -> query.apply(known))
+                .orElseGet(() -> read(known.partition().partition(), query));
+    }
+
+    /** Returns what a page has read; empty if it has used the key index. */
+    OptionalLong readBytes(RangeQuery query, ReadBudget budget) {
+        return newSearch(query, budget).usesIndex() ? OptionalLong.empty() : OptionalLong.of(budget.spentBytes());
     }
 
     /** Returns the search for one partition. */

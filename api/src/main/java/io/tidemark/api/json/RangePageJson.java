@@ -53,12 +53,13 @@ public final class RangePageJson {
     }
 
     /** @param advisesPause whether the page has the field {@code retry_after_ms} */
-    public Bytes page(RangePage page, boolean advisesPause) {
+    public Bytes page(RangePage page, boolean advisesPause, int maxParallel) {
         return Bytes.wrap(StrictJsonMapper.write(json -> {
             json.writeStartObject();
             json.writeStringField("kind", "KafkaRecordPage");
             writeProgress(json, page, advisesPause);
             writeStart(json, page);
+            writeOffer(json, page, maxParallel);
             json.writeArrayFieldStart("data");
             for (RangeRecord found : page.records()) {
                 write(json, found);
@@ -89,11 +90,12 @@ public final class RangePageJson {
     }
 
     /** Returns an object with the fields of a page that say how far the read is. */
-    public static Bytes progress(RangePage page, boolean advisesPause) {
+    public static Bytes progress(RangePage page, boolean advisesPause, int maxParallel) {
         return Bytes.wrap(StrictJsonMapper.write(json -> {
             json.writeStartObject();
             writeProgress(json, page, advisesPause);
             writeStart(json, page);
+            writeOffer(json, page, maxParallel);
             json.writeEndObject();
         }));
     }
@@ -130,6 +132,14 @@ public final class RangePageJson {
                 json.writeEndObject();
             }
             json.writeEndArray();
+        }
+    }
+
+    /** Tells the caller that it can cut the rest of the read into splits. */
+    private static void writeOffer(JsonGenerator json, RangePage page, int maxParallel) throws IOException {
+        if (page.readBytes().isPresent()) {
+            json.writeNumberField("max_parallel", maxParallel);
+            json.writeNumberField("read_bytes", page.readBytes().getAsLong());
         }
     }
 

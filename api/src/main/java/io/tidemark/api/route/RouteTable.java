@@ -92,7 +92,9 @@ public final class RouteTable {
             "exact_key",
             "filters",
             "decimal_mark",
-            "max_wait_ms");
+            "max_wait_ms",
+            "max_bytes",
+            "split_bytes");
 
     private static final List<Route> OF_THE_LOG = List.of(
             onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords", WRITE_TOPIC)
@@ -145,7 +147,9 @@ public final class RouteTable {
                             "exact_key",
                             "filters",
                             "decimal_mark",
-                            "page_token")
+                            "page_token",
+                            "split_bytes",
+                            "limit")
                     .with(LARGE),
             onBothHosts("GET", PARTITION + "/offset", LOOKUP, "getPartitionOffset", DESCRIBE_TOPIC)
                     .query("offset_type", "timestamp", "isolation_level", "include_timestamps"),

@@ -62,6 +62,9 @@ public abstract class ApiSuite {
     class SchemaRecords extends SchemaRecordsTest {}
 
     @Nested
+    class Splits extends SplitRoutesTest {}
+
+    @Nested
     class StoreFailureReply extends StoreFailureReplyTest {}
 
     @Nested

@@ -36,6 +36,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,9 @@ final class HttpExchange {
     /** How long a client may continue to send its request after the server has rejected it. */
     private static final Duration MAX_DISCARD = Duration.ofSeconds(5);
 
+    /** The header Priority of RFC 9218. Clients send the splits of a read with it. */
+    private static final Pattern LOWEST_PRIORITY = Pattern.compile("(^|,)\\s*u=7\\s*($|[,;])");
+
     private static final Bytes NEWLINE = Bytes.utf8("\n");
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
 
@@ -80,6 +84,7 @@ final class HttpExchange {
     private final RequestBodyReceiver body;
     private final ReplySender sender;
     private final MemoryQueue.Share headMemory;
+    private final MemoryQueue.Share splitPlace;
     private final long startNanos;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private MemoryQueue replyBudget;
@@ -92,6 +97,7 @@ final class HttpExchange {
     private Optional<Login> login = Optional.empty();
     private Caller caller;
     private boolean isLarge;
+    private boolean isSplit;
     private boolean isStopping;
     private long progress;
     private int ticksWithoutProgress;
@@ -117,6 +123,7 @@ final class HttpExchange {
         this.body = new RequestBodyReceiver(request, this::onEventLoop, requests.capacity());
         this.sender = new ReplySender(request.response());
         this.headMemory = requests.capacity().requests().newShare();
+        this.splitPlace = requests.splitPlaces().newShare();
         this.replyBudget = requests.capacity().requests();
         this.replyMemory = replyBudget.newShare();
     }
@@ -250,6 +257,10 @@ final class HttpExchange {
         }
         // A small compressed body can become large when it is decompressed.
         isLarge = body.isLarge() || head.headers().containsKey("content-encoding") || hasTrait(Route.Trait.LARGE);
+        isSplit = hasTrait(Route.Trait.LARGE)
+                && LOWEST_PRIORITY
+                        .matcher(head.headers().getOrDefault("priority", ""))
+                        .find();
         if (isLarge) {
             replyBudget = requests.capacity().replies();
             String topic = head.match() instanceof RouteMatch.Found found
@@ -271,11 +282,20 @@ final class HttpExchange {
             return;
         }
         enter(State.WAITING_FOR_MEMORY);
-        replyMemory.addWhenFree(
-                HttpLimits.MAX_CARRIED_BYTES,
+        Runnable start = () -> whenGranted(replyMemory, HttpLimits.MAX_CARRIED_BYTES, () -> work(answer));
+        if (isSplit) {
+            whenGranted(splitPlace, 1, start);
+        } else {
+            start.run();
+        }
+    }
+
+    private void whenGranted(MemoryQueue.Share share, long amount, Runnable next) {
+        share.addWhenFree(
+                amount,
                 () -> onEventLoop(() -> {
                     if (state == State.WAITING_FOR_MEMORY && !ended.isDone()) {
-                        work(answer);
+                        next.run();
                     }
                 }));
     }
@@ -283,7 +303,8 @@ final class HttpExchange {
     private void work(Supplier<ApiReply> answer) {
         enter(State.WORKING);
         try {
-            CompletableFuture<?> unused = requests.work(isLarge, () -> whileLoggedIn(answer))
+            Supplier<ApiReply> allowed = () -> whileLoggedIn(answer);
+            CompletableFuture<?> unused = (isSplit ? requests.workOnSplit(allowed) : requests.work(isLarge, allowed))
                     .exceptionally(failure -> replyTo(failed(failure)))
                     .thenAccept(reply -> onEventLoop(() -> answered(reply)));
         } catch (RejectedExecutionException e) {
@@ -302,6 +323,7 @@ final class HttpExchange {
 
     private void answered(ApiReply reply) {
         enter(State.SENDING);
+        splitPlace.set(0);
         body.release();
         if (ended.isDone()) {
             unfinished = Optional.of(reply);
@@ -461,6 +483,7 @@ final class HttpExchange {
         unfinished.flatMap(ApiReply::next).ifPresent(next -> next.due().cancel(false));
         body.release();
         replyMemory.set(0);
+        splitPlace.set(0);
         headMemory.set(0);
     }
 
@@ -491,6 +514,7 @@ final class HttpExchange {
             }
         } else if (state == State.WAITING_FOR_MEMORY) {
             if (ticksWithoutProgress > MAX_MEMORY_WAIT) {
+                splitPlace.set(0);
                 body.release();
                 stopWaiting();
             }

@@ -57,6 +57,9 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final CpuLimit smallCpu = new CpuLimit(SMALL_THREADS / 4);
     private final CpuLimit largeCpu;
 
+    /** The splits of reads wait here, each for one unit. So they leave half of the large threads to other requests. */
+    private final MemoryQueue splitPlaces;
+
     /** @param jobs the jobs that the Invoke route can start */
     public HttpRequestDispatcher(
             HandlerDependencies service, List<Job> jobs, ServerHeap heap, ServerEnvironment environment) {
@@ -72,6 +75,8 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         this.small = Executors.newFixedThreadPool(SMALL_THREADS, environment.threads("http-small"));
         this.large = Executors.newFixedThreadPool(capacity.largeThreads(), environment.threads("http-large"));
         this.largeCpu = new CpuLimit(Math.max(1, capacity.largeThreads() * 3 / 4));
+        int places = Math.min(Runtime.getRuntime().availableProcessors(), capacity.largeThreads() / 2);
+        this.splitPlaces = new MemoryQueue(new MemoryBudget("split_places", Math.max(1, places)));
         api.add(new UiAndMonitoringEndpoints(metrics).byId()).add(new LambdaInvokeApi(api, jobs).byId());
     }
 
@@ -108,6 +113,15 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     ApiReply answer(RequestHead head, Bytes body, Caller caller) {
         CallContext call = new CallContext(head.id(), caller, TIME_LIMIT);
         return invocations.run("http", call, invocation -> api.answer(head, () -> body, invocation));
+    }
+
+    MemoryQueue splitPlaces() {
+        return splitPlaces;
+    }
+
+    /** Works like {@link #work} for a request that holds one of the {@link #splitPlaces}. It takes no place of a long write. */
+    CompletableFuture<ApiReply> workOnSplit(Supplier<ApiReply> answer) {
+        return CompletableFuture.supplyAsync(() -> CpuLimit.UNSHARED.call(answer), large);
     }
 
     /** Makes a reply on a worker thread, with a budget of CPU time. */
