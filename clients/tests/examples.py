@@ -23,7 +23,7 @@ from pathlib import Path
 
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
 RECIPES = "docs/conditional-writes.md"
-PAGES += ["docs/sources.md", RECIPES]
+PAGES += ["docs/sources.md", "docs/copy.md", RECIPES]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 FULL = "--full" in sys.argv
 KILLS = 20 if FULL else 5
@@ -296,6 +296,48 @@ def run_pipeline_after_a_loss(root, count):
             wait_until(lambda total=total: call("GET", "/topics/invoices/partitions/0")["high_watermark"] == total)
 
 
+def run_copy(root):
+    """The pipe copies once. The program copies in each run what is new, also after a deletion and after a refused write."""
+
+    def order(numbers):
+        entries = [
+            {
+                "id": str(n),
+                "partition_id": n % 6,
+                "timestamp": 1779292800000 + n,
+                "key": {"type": "STRING", "data": "ann"} if n % 2 else None,
+                "headers": [{"name": "number", "text": str(n)}],
+                "value": {"type": "STRING", "data": f"1.{n}0"} if n % 5 else None,
+            }
+            for n in numbers
+        ]
+        assert call("POST", "/topics/orders/records:batch", {"entries": entries})["failures"] == []
+
+    def content(topic):
+        return [{**each, "offset": None} for each in stored_in(topic)]
+
+    call("POST", "/topics", {"topic_name": "orders", "partitions_count": 6})
+    call("PUT", "/topics/orders/configs/retention.ms", {"value": "-1"})
+    order(range(20))
+    first = content("orders")
+    pipe = re.search(r"^tidemark read .*", (root / "docs/copy.md").read_text(), re.MULTILINE)[0]
+    output(["env", f"PATH={root}:{os.environ['PATH']}", "bash", "-o", "pipefail", "-c", pipe])
+    output(command("python", "copy_topic"))
+    assert content("orders-copy") == content("orders-mirror") == first
+
+    ends = [{"partition_id": n, "before_offset": -1} for n in range(6)]
+    call("POST", "/topics/orders/records:delete", {"partitions": ends})
+    order(range(20, 30))
+    call("PUT", "/topics/orders-mirror/configs/max.message.bytes", {"value": "1"})
+    assert at_once([command("python", "copy_topic")])[0][1] == 1
+    call("DELETE", "/topics/orders-mirror/configs/max.message.bytes")
+    for _ in range(2):
+        output(command("python", "copy_topic"))
+        assert content("orders-mirror") == first + content("orders")
+    call("DELETE", "/topics/orders")
+    print("libraries: the pipe and the program copy each record of a topic once")
+
+
 def stored_in(topic):
     records, token = [], ""
     while token is not None:
@@ -348,6 +390,7 @@ if __name__ == "__main__":
     run_chat()
     if "python" in LANGUAGES:
         run_claim_name()
+        run_copy(Path(sys.argv[1]))
         run_pipeline(Path(sys.argv[1]))
         run_cloudwatch_logs(Path(sys.argv[1]))
         run_enqueue_job()

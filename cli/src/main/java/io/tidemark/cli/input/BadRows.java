@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Refuses the file at its first bad row or doubt. It names and counts them instead: bad rows with --skip-bad, and both
- * after a {@link Decision}. Used for one pass.
+ * after a {@link Decision}. It also counts the aborted records of an export, which are always left out. Used for one pass.
  */
 final class BadRows {
     private static final int MAX_EXPLAINED = 10;
@@ -26,6 +26,8 @@ final class BadRows {
     private long unnamed;
     private long count;
     private final boolean isSettled;
+    private long aborted;
+    private long knownAborted = Long.MAX_VALUE;
     private long doubts;
     private String firstDoubt = "";
     private long known = Long.MAX_VALUE;
@@ -49,7 +51,18 @@ final class BadRows {
     void announceAfter(BadRows earlier, Consumer<String> listener) {
         known = earlier.count;
         knownDoubts = earlier.doubts;
+        knownAborted = earlier.aborted;
         newRows = listener;
+    }
+
+    long aborted() {
+        return aborted;
+    }
+
+    void addAborted(long line) {
+        if (++aborted > knownAborted) {
+            newRows.accept("left out line " + line + ": its transaction was aborted.");
+        }
     }
 
     /** Throws unless bad rows are skipped. */
@@ -112,6 +125,7 @@ final class BadRows {
     /** Returns the lines of a report, or none if all rows were good. */
     List<String> report() {
         List<String> report = new ArrayList<>();
+        RecordParser.noteCount(report, "left out aborted records", aborted);
         if (count > 0) {
             report.add("skipped bad rows: " + count);
             explained.forEach(row -> report.add("  " + row.getMessage()));

@@ -6,6 +6,7 @@ import io.tidemark.cli.input.InputException.BadRow;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
+import io.tidemark.schemas.record.RecordPart;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -26,7 +27,12 @@ final class ExportedRecord {
                 && (fields.containsKey("value.type") || fields.containsKey("too_large"));
     }
 
-    static InputRecord read(long line, String json) throws IOException {
+    static boolean isAborted(Map<String, String> fields) {
+        return "true".equals(fields.get("aborted"));
+    }
+
+    /** @param decoded gets the parts that had a schema */
+    static InputRecord read(long line, String json, Map<RecordPart, SchemaStep.Decoded> decoded) throws IOException {
         long timestampMs = -1;
         OptionalInt partition = OptionalInt.empty();
         Optional<Bytes> key = Optional.empty();
@@ -41,6 +47,9 @@ final class ExportedRecord {
                     case "partition_id" -> partition = partition(parser);
                     case "key" -> key = payload(json, parser);
                     case "value" -> value = payload(json, parser);
+                    case "decoded_key" -> decoded(json, parser).ifPresent(part -> decoded.put(RecordPart.KEY, part));
+                    case "decoded_value" ->
+                        decoded(json, parser).ifPresent(part -> decoded.put(RecordPart.VALUE, part));
                     case "headers" -> {
                         while (parser.getParsingContext().inArray() && parser.nextToken() == JsonToken.START_OBJECT) {
                             headers.add(header(parser));
@@ -74,10 +83,8 @@ final class ExportedRecord {
         while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
             JsonToken token = parser.nextToken();
             if (parser.currentName().equals("data") && token != JsonToken.VALUE_NULL) {
-                int start = (int) parser.currentTokenLocation().getCharOffset();
                 text = Optional.of(parser.getText());
-                source = json.substring(
-                        start, (int) parser.skipChildren().currentLocation().getCharOffset());
+                source = source(json, parser);
             } else if (parser.currentName().equals("type")) {
                 type = parser.getText();
             }
@@ -88,6 +95,30 @@ final class ExportedRecord {
             case "STRING" -> text.map(Bytes::utf8);
             default -> text.isEmpty() ? Optional.empty() : Optional.of(Bytes.utf8(source));
         };
+    }
+
+    private static Optional<SchemaStep.Decoded> decoded(String json, JsonParser parser) throws IOException {
+        if (!parser.isExpectedStartObjectToken()) {
+            parser.skipChildren();
+            return Optional.empty();
+        }
+        Optional<Bytes> data = Optional.empty();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            parser.nextToken();
+            if (parser.currentName().equals("data")) {
+                data = Optional.of(Bytes.utf8(source(json, parser)));
+            }
+            parser.skipChildren();
+        }
+        return Optional.of(new SchemaStep.Decoded(data));
+    }
+
+    /** Returns the present value as it is written, and moves to its end. */
+    private static String source(String json, JsonParser parser) throws IOException {
+        int start = (int) parser.currentTokenLocation().getCharOffset();
+        parser.finishToken();
+        return json.substring(
+                start, (int) parser.skipChildren().currentLocation().getCharOffset());
     }
 
     private static RecordHeader header(JsonParser parser) throws IOException {

@@ -25,8 +25,9 @@ public class InputException extends RuntimeException {
     public static final class NoRecords extends InputException {
         private static final long serialVersionUID = 1L;
 
-        NoRecords() {
-            super("the file has no records.");
+        NoRecords(long aborted) {
+            super("the file has no records"
+                    + (aborted == 0 ? "." : ", except aborted ones, which are left out: " + aborted + "."));
         }
     }
 

@@ -31,24 +31,25 @@ public final class InputFile {
             Optional<Instant> above,
             InputFormat format,
             String beginning,
-            Optional<ValueEncoder> encoder,
+            Optional<SchemaStep> schemas,
             Consumer<InputRecord> progress) {
         static Source of(
                 FileBytes file,
                 InputOptions options,
                 Clock clock,
                 Optional<Instant> above,
-                Optional<ValueEncoder> encoder,
+                Optional<SchemaStep> schemas,
                 Consumer<InputRecord> progress) {
             String beginning = InputFile.beginning(file, options);
             InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings(options, clock));
-            if (encoder.isPresent()
+            Optional<String> option = schemas.flatMap(SchemaStep::optionForJson);
+            if (option.isPresent()
                     && format != InputFormat.JSON
                     && format != InputFormat.JSONL
                     && !beginning.isBlank()) {
-                throw new InputException("--subject needs JSON objects, but the format is " + format + ".");
+                throw new InputException(option.get() + " needs JSON objects, but the format is " + format + ".");
             }
-            return new Source(file, options, clock, above, format, beginning, encoder, progress);
+            return new Source(file, options, clock, above, format, beginning, schemas, progress);
         }
     }
 
@@ -75,8 +76,9 @@ public final class InputFile {
                             source.format(),
                             JsonEnvelope.recordsField(beginning, source.format(), options, times.spellings()),
                             fields,
-                            source.encoder(),
-                            badRows);
+                            source.schemas(),
+                            badRows,
+                            options.loadedWithAborted);
                 case LOG -> new LogParser(beginning, options, times, fields, badRows);
             };
             return new Pass(times, badRows, fields, parser);
@@ -95,7 +97,7 @@ public final class InputFile {
      *
      * @param clock gives the time of day and the zone of this machine
      * @param above the time of a line before the first one. It counts more than --year and --date.
-     * @param encoder changes the value of each record, in each pass
+     * @param schemas gets each JSON object, in each pass
      * @param progress gets each record, perhaps more than once
      */
     public static InputFile check(
@@ -103,9 +105,9 @@ public final class InputFile {
             InputOptions options,
             Clock clock,
             Optional<Instant> above,
-            Optional<ValueEncoder> encoder,
+            Optional<SchemaStep> schemas,
             Consumer<InputRecord> progress) {
-        Source source = Source.of(file, options, clock, above, encoder, progress);
+        Source source = Source.of(file, options, clock, above, schemas, progress);
         InputFile checked;
         try {
             checked = checkInEitherOrder(source);
@@ -189,6 +191,10 @@ public final class InputFile {
     /** Returns whether the file is a log of which release 0.5.0 may have made other records. */
     public boolean isLogWithObjects() {
         return firstPass.parser() instanceof LogParser log && log.hasObjects();
+    }
+
+    public boolean leavesOutAborted() {
+        return firstPass.badRows().aborted() > 0;
     }
 
     /** Reads the checked bytes again, and gives each record to the action. */
@@ -276,7 +282,7 @@ public final class InputFile {
                 builder.build(source.format(), notes, pass.badRows().report());
         if (summary.records() == 0) {
             pass.badRows().requireNone();
-            throw new InputException.NoRecords();
+            throw new InputException.NoRecords(pass.badRows().aborted());
         }
         return new InputFile(source, reading, summary, pass);
     }

@@ -117,6 +117,15 @@ public final class InputOptions implements Cloneable {
     /** False if a log is read as up to release 0.5.0, which found only some times of its JSON objects. */
     boolean readsObjects = true;
 
+    /** Among so many first records, aborted ones stay. Release 0.9.0 or an earlier one has loaded them. */
+    long loadedWithAborted;
+
+    public InputOptions withAbortedAmongFirst(long records) {
+        InputOptions copy = copy();
+        copy.loadedWithAborted = records;
+        return copy;
+    }
+
     /** Returns how 0.5.0 may have read a log: with these options, or without those that settle a doubt of today. */
     public List<InputOptions> asEarlierReleases() {
         InputOptions same = copy();

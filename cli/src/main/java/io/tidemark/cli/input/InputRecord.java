@@ -33,10 +33,10 @@ public record InputRecord(long line, NewRecord record, boolean hasOwnTime, Optio
     }
 
     public InputRecord withValue(Bytes value) {
-        return new InputRecord(
-                line,
-                new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()),
-                hasOwnTime,
-                exportedPartition);
+        return with(new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()));
+    }
+
+    InputRecord with(NewRecord other) {
+        return new InputRecord(line, other, hasOwnTime, exportedPartition);
     }
 }

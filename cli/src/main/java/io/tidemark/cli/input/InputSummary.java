@@ -38,6 +38,11 @@ public record InputSummary(
         badRows = List.copyOf(badRows);
     }
 
+    /** Returns whether the file has records that {@code tidemark read} has written. */
+    public boolean isExport() {
+        return highestPartition >= 0;
+    }
+
     /** Adds up the records of one pass. Hashing takes as long as reading, so another thread does it meanwhile. */
     public static final class Builder implements Consumer<InputRecord> {
         private static final int CHUNK_BYTES = 1 << 20;

@@ -6,11 +6,12 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.tidemark.cli.input.InputException.BadRow;
-import io.tidemark.record.Bytes;
+import io.tidemark.schemas.record.RecordPart;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,20 +33,25 @@ final class JsonRecordParser implements RecordParser {
     private final InputFormat format;
     private final Optional<String> arrayField;
     private final TimeAndKeyFields fields;
-    private final Optional<ValueEncoder> encoder;
+    private final Optional<SchemaStep> schemas;
     private final BadRows badRows;
+    private final long loadedWithAborted;
     private boolean hasExports;
+    private long goodRecords;
+    private long keptAborted;
 
     JsonRecordParser(
             InputFormat format,
             Optional<String> arrayField,
             TimeAndKeyFields fields,
-            Optional<ValueEncoder> encoder,
-            BadRows badRows) {
+            Optional<SchemaStep> schemas,
+            BadRows badRows,
+            long loadedWithAborted) {
         this.format = format;
         this.arrayField = arrayField;
         this.fields = fields;
-        this.encoder = encoder;
+        this.schemas = schemas;
+        this.loadedWithAborted = loadedWithAborted;
         this.badRows = badRows;
     }
 
@@ -142,27 +148,35 @@ final class JsonRecordParser implements RecordParser {
     private Optional<InputRecord> goodRecord(long line, String json) throws IOException {
         try {
             badRows.requireText(line, json);
-            return Optional.of(encoded(record(line, json)));
+            Map<RecordPart, SchemaStep.Decoded> decoded = new EnumMap<>(RecordPart.class);
+            Optional<InputRecord> good = record(line, json, decoded)
+                    .map(input -> schemas.map(
+                                    step -> input.with(step.apply(input, decoded, reason -> new BadRow(line, reason))))
+                            .orElse(input));
+            goodRecords += good.isPresent() ? 1 : 0;
+            return good;
         } catch (BadRow e) {
             badRows.add(e);
             return Optional.empty();
         }
     }
 
-    private InputRecord encoded(InputRecord input) {
-        Optional<Bytes> json = input.record().value();
-        return encoder.isEmpty() || json.isEmpty()
-                ? input
-                : input.withValue(encoder.get().encode(json.get(), reason -> new BadRow(input.line(), reason)));
-    }
-
-    private InputRecord record(long line, String json) throws IOException {
+    /** Returns empty for a record of an aborted transaction. */
+    private Optional<InputRecord> record(long line, String json, Map<RecordPart, SchemaStep.Decoded> decoded)
+            throws IOException {
         List<String> arrays = new ArrayList<>();
         try {
             Map<String, String> values = read(line, json, arrays);
             boolean isExport = fields.acceptsExports() && ExportedRecord.isOne(values);
             hasExports |= isExport;
-            return isExport ? ExportedRecord.read(line, json) : fields.record(line, json, values);
+            if (isExport && ExportedRecord.isAborted(values)) {
+                if (goodRecords >= loadedWithAborted) {
+                    badRows.addAborted(line);
+                    return Optional.empty();
+                }
+                keptAborted++;
+            }
+            return Optional.of(isExport ? ExportedRecord.read(line, json, decoded) : fields.record(line, json, values));
         } catch (JsonProcessingException e) {
             throw invalid(line, e);
         } catch (BadRow e) {
@@ -220,6 +234,11 @@ final class JsonRecordParser implements RecordParser {
 
     @Override
     public List<String> notes() {
-        return hasExports ? List.of("output of tidemark read, with keys, headers and times") : fields.notes();
+        if (!hasExports) {
+            return fields.notes();
+        }
+        List<String> notes = new ArrayList<>(List.of("output of tidemark read, with keys, headers and times"));
+        RecordParser.noteCount(notes, "aborted records that an earlier release has loaded as committed", keptAborted);
+        return notes;
     }
 }

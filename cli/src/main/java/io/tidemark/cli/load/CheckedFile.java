@@ -4,6 +4,8 @@ import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
+import io.tidemark.schemas.record.RecordPart;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param bytes how much of the file that is
  * @param growth how its last record can still change
  * @param startOption the --date or --year of the load
- * @param schema what its values are encoded with
+ * @param schemas what its keys and values are encoded with
  */
 record CheckedFile(
         SourceFile source,
@@ -23,7 +25,7 @@ record CheckedFile(
         long bytes,
         LastValue.Growth growth,
         Optional<String> startOption,
-        Optional<FileEncoder.Choice> schema) {
+        Map<RecordPart, FileEncoder.Choice> schemas) {
     /** Takes the records of a file. The first one has the number 1. */
     interface RecordSink {
         void accept(long number, InputRecord record);
@@ -60,7 +62,7 @@ record CheckedFile(
     CheckedFile withSalt(String salt) {
         RecordHashes own = new RecordHashes(salt);
         content.read(own::add);
-        return new CheckedFile(source, content, own, bytes, growth, startOption, schema);
+        return new CheckedFile(source, content, own, bytes, growth, startOption, schemas);
     }
 
     void read(RecordSink sink) {

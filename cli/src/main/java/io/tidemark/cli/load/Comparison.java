@@ -50,6 +50,13 @@ final class Comparison {
         }
     }
 
+    /** Returns how many of the file's first records the notes know. */
+    static long loadedRecords(CheckedFile file, LoadHistory history) {
+        return history.isFinished(file.hashes().all())
+                ? file.hashes().count()
+                : of(file, history).loaded.map(part -> part.to().records()).orElse(0L);
+    }
+
     /** Of two parts with the same number of records, the later one has a longer last value. */
     private static long loadedLength(CheckedFile file, LoadHistory history) {
         if (history.isFinished(file.hashes().all())) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.RecordHashes;
-import io.tidemark.cli.input.ValueEncoder;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.record.MisfitException;
 import java.util.List;
@@ -12,10 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Encodes the values of one file. A load knows stored records by their bytes, so a file must keep the schema with which
+ * Encodes the values, or the keys, of one file. A load knows stored records by their bytes, so a file must keep the schema with which
  * its load began. The first value tells which file it is, also after a rotation. Used by one thread at a time.
  */
-final class FileEncoder implements ValueEncoder {
+final class FileEncoder {
     private final LoadSchemas schemas;
     private final LoadHistory history;
     private final boolean again;
@@ -45,10 +44,14 @@ final class FileEncoder implements ValueEncoder {
         return choice;
     }
 
-    @Override
-    public Bytes encode(Bytes json, Function<String, RuntimeException> refusal) {
+    /**
+     * @param context more of the record, which also tells which file it is
+     * @param refusal makes the exception for JSON that cannot be encoded, from the reason
+     */
+    Bytes encode(Bytes json, Bytes context, Function<String, RuntimeException> refusal) {
         if (choice.isEmpty()) {
-            String beginning = RecordHashes.of(Bytes.concat(List.of(Bytes.utf8(schemas.subject() + "\n"), json)));
+            String beginning =
+                    RecordHashes.of(Bytes.concat(List.of(Bytes.utf8(schemas.subject() + "\n"), json, context)));
             choice = Optional.of(
                     new Choice(beginning, history.schemaOf(beginning, again).orElse(schemas.latestId())));
         }

@@ -8,12 +8,12 @@ import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
-import io.tidemark.cli.input.ValueEncoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 /**
@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
  */
 record FirstPass(
         InputOptions options,
-        Optional<LoadSchemas> schemas,
+        FileSchemas.OfCommand schemas,
         boolean again,
         LoadHistory history,
         Pace pace,
@@ -149,7 +149,22 @@ record FirstPass(
             checked = Comparison.furtherLoaded(
                     checked, history, () -> with(earlier).checkDated(file, size, isLineEnd));
         }
-        return checked;
+        return checked.content().leavesOutAborted() ? withLoadedAborted(checked, size, isLineEnd) : checked;
+    }
+
+    /**
+     * Up to release 0.9.0, a load wrote the aborted records of an export too, so its notes know the file only with them.
+     * They stay as far as that load has come. Later ones are left out.
+     */
+    private CheckedFile withLoadedAborted(CheckedFile usual, long size, boolean isLineEnd) {
+        LongFunction<CheckedFile> reading =
+                records -> with(options.withAbortedAmongFirst(records)).checkDated(usual.source(), size, isLineEnd);
+        return history.isEmpty()
+                ? usual
+                : Comparison.furtherLoaded(
+                        usual,
+                        history,
+                        () -> reading.apply(Comparison.loadedRecords(reading.apply(Long.MAX_VALUE), history)));
     }
 
     /** If the times have no year or no date, a file that was loaded before must get the same ones again. */
@@ -198,7 +213,7 @@ record FirstPass(
     }
 
     private CheckedFile read(SourceFile file, long size, boolean isLineEnd, Optional<Instant> above) {
-        Optional<FileEncoder> encoder = schemas.map(ofSubject -> new FileEncoder(ofSubject, history, again));
+        FileSchemas ofFile = new FileSchemas(schemas, history, again, warning -> report.warn(file.path(), warning));
         InputFile content;
         try (Progress progress = report.progress()) {
             content = InputFile.check(
@@ -206,7 +221,7 @@ record FirstPass(
                     options,
                     pace.clock(),
                     above,
-                    encoder.map(ValueEncoder.class::cast),
+                    Optional.of(ofFile),
                     record -> progress.show(() -> "checking line " + record.line()));
         }
         requireFitsRequest(content.summary());
@@ -217,7 +232,7 @@ record FirstPass(
                         size,
                         LastValue.Growth.of(content.summary().format(), isLineEnd),
                         options.start(),
-                        encoder.flatMap(FileEncoder::choice))
+                        ofFile.choices())
                 .asKnownTo(history);
     }
 

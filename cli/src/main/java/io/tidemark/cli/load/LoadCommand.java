@@ -3,13 +3,16 @@ package io.tidemark.cli.load;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.RegistryClient;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
+import io.tidemark.schemas.record.RecordPart;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -62,8 +66,15 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--subject",
             paramLabel = "SUBJECT",
-            description = "encode each JSON object with the latest schema of this subject")
+            description =
+                    "encode each JSON object, or the decoded value of an export, with the latest schema of this subject")
     Optional<String> subject = Optional.empty();
+
+    @Option(
+            names = "--key-subject",
+            paramLabel = "SUBJECT",
+            description = "encode the decoded key of an export with the latest schema of this subject")
+    Optional<String> keySubject = Optional.empty();
 
     @Option(
             names = {"-p", "--partitions"},
@@ -119,21 +130,30 @@ public final class LoadCommand implements Callable<Integer> {
         }
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
-        Optional<LoadSchemas> schemas = subject.map(name -> new LoadSchemas(connection.connectToRegistry(), name));
-        FirstPass firstPass = new FirstPass(input, schemas, again, new LoadHistory(), pace, report, List.of());
+        Optional<ApiClient> api = dryRun ? Optional.empty() : Optional.of(connection.connect());
+        FirstPass firstPass = new FirstPass(input, schemas(api), again, new LoadHistory(), pace, report, List.of());
         List<SourceFile> opened = new ArrayList<>();
         try {
-            if (dryRun) {
+            if (api.isEmpty()) {
                 requireFit(checkAll(opened, firstPass), Integer.MAX_VALUE);
             } else if (follow) {
-                follow(connection.connect(), opened, firstPass);
+                follow(api.get(), opened, firstPass);
             } else {
-                load(connection.connect(), opened, firstPass);
+                load(api.get(), opened, firstPass);
             }
         } finally {
             opened.forEach(SourceFile::close);
         }
         return ExitCode.OK;
+    }
+
+    /** A dry run connects only if it needs a schema. */
+    private FileSchemas.OfCommand schemas(Optional<ApiClient> api) {
+        Supplier<RegistryClient> registry = () -> api.map(ApiClient::registry).orElseGet(connection::connectToRegistry);
+        Map<RecordPart, LoadSchemas> subjects = new EnumMap<>(RecordPart.class);
+        subject.ifPresent(name -> subjects.put(RecordPart.VALUE, new LoadSchemas(registry.get(), name)));
+        keySubject.ifPresent(name -> subjects.put(RecordPart.KEY, new LoadSchemas(registry.get(), name)));
+        return new FileSchemas.OfCommand(subjects, new ExportedSchemaCheck(registry));
     }
 
     private void load(ApiClient api, List<SourceFile> opened, FirstPass withoutHistory) {
@@ -330,7 +350,10 @@ public final class LoadCommand implements Callable<Integer> {
         }
         List<InputSummary> summaries =
                 checked.stream().map(CheckedFile::summary).toList();
-        String hint = api.hints().newTopic(topicName);
+        // A copy is often named like its source, and an export does not say what that was.
+        String hint = summaries.stream().anyMatch(InputSummary::isExport)
+                ? ""
+                : api.hints().newTopic(topicName);
         Map<String, String> configs = TargetTopic.configsFor(summaries, follow, pace.now());
         if (api.createTopic(topicName, partitions, configs)) {
             report.print("Created the topic " + topicName + ". It keeps records of any age."

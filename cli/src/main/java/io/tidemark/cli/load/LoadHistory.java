@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.Decision;
 import io.tidemark.cli.input.RecordHashes;
+import io.tidemark.schemas.record.RecordPart;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -42,6 +43,10 @@ final class LoadHistory {
     static final long STILL_GROWING = -1;
 
     private static final int MARKS_PER_NOTE = 1_000;
+
+    /** The fields of a note that say which schemas its file is encoded with. */
+    static final Map<RecordPart, String> SCHEMA_FIELDS =
+            Map.of(RecordPart.VALUE, "schema", RecordPart.KEY, "key_schema");
 
     /** The parent of the first part of each file. */
     private static final String ROOT = "";
@@ -145,8 +150,9 @@ final class LoadHistory {
                 leaveOut.accept(pathOf(note));
             }
             // Without these, the file would give other records, and nothing would show that it is an old one.
-            if ((note.has("undated") || note.has("schema")) && !children.containsKey(hash)) {
-                notes.add(copy.retain("undated", "times", "modified", "schema").put("old", hash));
+            if ((note.has("undated") || note.has("schema") || note.has("key_schema")) && !children.containsKey(hash)) {
+                notes.add(copy.retain("undated", "times", "modified", "schema", "key_schema")
+                        .put("old", hash));
             }
         });
         firstSeen.forEach((file, modified) -> {
@@ -322,10 +328,10 @@ final class LoadHistory {
     /** Takes the note, and what it says about how its file must be read. */
     private void addReading(String hash, JsonNode note) {
         outerNotes.put(hash, note);
-        if (note.has("schema")) {
-            FileEncoder.Choice choice = FileEncoder.Choice.decode(note.path("schema"));
-            encodedFiles.put(choice.beginning(), new EncodedFile(choice.schemaId(), hash));
-        }
+        SCHEMA_FIELDS.values().stream()
+                .filter(note::has)
+                .map(field -> FileEncoder.Choice.decode(note.path(field)))
+                .forEach(choice -> encodedFiles.put(choice.beginning(), new EncodedFile(choice.schemaId(), hash)));
         if (note.has("undated")) {
             undated.take(
                     note.path("undated"),
@@ -460,6 +466,10 @@ final class LoadHistory {
                     && List.of(name, SourceFile.pathHash(log.resolveSibling(name)))
                             .contains(pathOf(note));
         });
+    }
+
+    boolean isEmpty() {
+        return lastLoads.isEmpty() && marks.isEmpty();
     }
 
     boolean knows(String file) {

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The schemas of the subject of {@code load --subject}, as the registry has them. Thread-safe. */
+/** The schemas of the subject of {@code load --subject} or {@code --key-subject}, as the registry has them. Thread-safe. */
 record LoadSchemas(RegistryClient registry, String subject, int latestId, Map<Integer, RecordEncoder> encoders) {
     /** The latest version is the one at the time of this call. */
     LoadSchemas(RegistryClient registry, String subject) {
@@ -36,21 +36,27 @@ record LoadSchemas(RegistryClient registry, String subject, int latestId, Map<In
     private RecordEncoder download(int id) {
         JsonNode schema = registry.json(ApiCall.get("/schemas/ids/" + id));
         try {
-            return new RecordEncoder(id, parse(schema, new HashSet<>(), new ArrayList<>()));
+            return new RecordEncoder(id, parse(registry, schema));
         } catch (SchemaException e) {
             throw new CommandFailure("The schema " + id + " cannot be used. " + e.getMessage());
         }
     }
 
+    /** Parses a schema that the registry has answered with, and downloads its references. */
+    static ParsedSchema parse(RegistryClient registry, JsonNode schema) {
+        return parse(registry, schema, new HashSet<>(), new ArrayList<>());
+    }
+
     /** Adds the references of a schema to the list, each after its own references, and then parses the schema. */
-    private ParsedSchema parse(JsonNode schema, Set<String> names, List<ReferencedSchema> references) {
+    private static ParsedSchema parse(
+            RegistryClient registry, JsonNode schema, Set<String> names, List<ReferencedSchema> references) {
         for (JsonNode reference : schema.path("references")) {
             String name = reference.path("name").asText();
             if (names.add(name)) {
                 JsonNode version = registry.version(
                         reference.path("subject").asText(),
                         reference.path("version").asText());
-                ParsedSchema parsed = parse(version, names, references);
+                ParsedSchema parsed = parse(registry, version, names, references);
                 references.add(new ReferencedSchema(
                         name,
                         new SchemaContent(

@@ -43,9 +43,10 @@ final class Loader {
     static final class UndecidedException extends CommandFailure {
         private static final long serialVersionUID = 1L;
 
-        UndecidedException() {
+        UndecidedException(CheckedFile file) {
             super("This file may be the beginning of a longer one, whose load is not finished or whose records are"
-                    + " deleted. Load the longer file. With --again, the records of this one are added anyway.");
+                    + " deleted. Load the longer file. With --again, the records of this one are added anyway."
+                    + adviceForExport(file));
         }
     }
 
@@ -100,12 +101,20 @@ final class Loader {
                     : " with other content or options.";
             throw new CommandFailure("A file with this name was loaded into " + topic.name() + cause
                     + " Nothing was written. With --again, all its records are added, also those that are there."
+                    + adviceForExport(file)
                     + (file.hashes().first().hasOwnTime()
                             ? ""
                             : " If each file is a new snapshot, give --equal-rows new."));
         }
         requireKept(comparison.newRecords());
         return Optional.of(comparison);
+    }
+
+    private static String adviceForExport(CheckedFile file) {
+        return file.summary().isExport()
+                ? " So --again doubles the records that an earlier export had too. To copy a topic again and again, see"
+                        + " \"One topic, while it runs\" in docs/copy.md."
+                : "";
     }
 
     private void requireSamePartitioning(CheckedFile loaded) {
@@ -253,7 +262,7 @@ final class Loader {
             return true;
         }
         if (!again && verdicts.contains(OlderCopy.Verdict.UNKNOWN)) {
-            throw new UndecidedException();
+            throw new UndecidedException(file);
         }
         return false;
     }
@@ -274,7 +283,7 @@ final class Loader {
         note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
-        file.schema().ifPresent(schema -> note.set("schema", schema.encode()));
+        file.schemas().forEach((encoded, schema) -> note.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
         notes.write(note);
         return history.part(part.to().hash()).filter(part::equals);
     }

@@ -1,6 +1,7 @@
 package io.tidemark.schemas.record;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.subject.Subject;
 import io.tidemark.topic.TopicName;
@@ -18,11 +19,15 @@ public enum RecordPart {
     }
 
     /** Returns the name of the header that can name the schema of this part. */
-    String header() {
+    public String header() {
         return header;
     }
 
     public Optional<Bytes> of(StoredRecord record) {
+        return this == KEY ? record.key() : record.value();
+    }
+
+    public Optional<Bytes> of(NewRecord record) {
         return this == KEY ? record.key() : record.value();
     }
 

@@ -134,7 +134,7 @@ final class LoadRig {
         return run(server.toString(), pause -> true, arguments);
     }
 
-    /** Loads a log with the records that release 0.5.0 makes of its JSON objects. */
+    /** Loads a log with the records that release 0.5.0 makes of its JSON objects, or an export with its aborted records. */
     void loadAsEarlierReleases(String name) {
         isEarlierRelease = true;
         assertThat(load(name).status()).isZero();
@@ -227,7 +227,7 @@ final class LoadRig {
                                                 : path(word).toString()))
                         .toArray(String[]::new));
         if (isEarlierRelease) {
-            command.input = command.input.asEarlierReleases().get(0);
+            command.input = command.input.asEarlierReleases().get(0).withAbortedAmongFirst(Long.MAX_VALUE);
         }
         try {
             return new CommandResult(command.call(), out.toString(), err.toString());

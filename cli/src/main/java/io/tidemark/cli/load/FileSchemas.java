@@ -1,0 +1,95 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.SchemaStep;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.schemas.record.RecordPart;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Encodes the parts of one file's records that have a subject, and checks the others. Used by one thread at a time. */
+final class FileSchemas implements SchemaStep {
+    private final Map<RecordPart, FileEncoder> encoders = new EnumMap<>(RecordPart.class);
+    private final ExportedSchemaCheck check;
+    private final Consumer<String> warnings;
+
+    /** A later pass need not check the lines before this one again. */
+    private long checkedLine;
+
+    /** What all files of a command share. */
+    record OfCommand(Map<RecordPart, LoadSchemas> subjects, ExportedSchemaCheck check) {}
+
+    FileSchemas(OfCommand schemas, LoadHistory history, boolean again, Consumer<String> warnings) {
+        schemas.subjects().forEach((part, subject) -> encoders.put(part, new FileEncoder(subject, history, again)));
+        this.check = schemas.check();
+        this.warnings = warnings;
+    }
+
+    static String optionOf(RecordPart part) {
+        return part == RecordPart.KEY ? "--key-subject" : "--subject";
+    }
+
+    /** Returns the schemas of the parts that it has encoded so far. */
+    Map<RecordPart, FileEncoder.Choice> choices() {
+        Map<RecordPart, FileEncoder.Choice> choices = new EnumMap<>(RecordPart.class);
+        encoders.forEach((part, encoder) -> encoder.choice().ifPresent(choice -> choices.put(part, choice)));
+        return choices;
+    }
+
+    @Override
+    public Optional<String> optionForJson() {
+        return encoders.keySet().stream().findFirst().map(FileSchemas::optionOf);
+    }
+
+    @Override
+    public NewRecord apply(
+            InputRecord input, Map<RecordPart, Decoded> decoded, Function<String, RuntimeException> refusal) {
+        NewRecord record = input.record();
+        if (input.line() >= checkedLine) {
+            checkedLine = input.line();
+            decoded.forEach((part, exported) -> {
+                if (!encoders.containsKey(part)) {
+                    check.check(part, record, exported.json())
+                            .ifPresent(warning -> warnings.accept("line " + input.line() + ": " + warning));
+                }
+            });
+        }
+        if (encoders.isEmpty()) {
+            return record;
+        }
+        // A header that names the old schema would count more than the id in front of the new bytes.
+        return new NewRecord(
+                record.timestampMs(),
+                encoded(RecordPart.KEY, record, decoded, refusal),
+                encoded(RecordPart.VALUE, record, decoded, refusal),
+                record.headers().stream()
+                        .filter(header -> encoders.keySet().stream()
+                                .noneMatch(part -> decoded.containsKey(part)
+                                        && header.name().equals(part.header())))
+                        .toList());
+    }
+
+    private Optional<Bytes> encoded(
+            RecordPart part,
+            NewRecord record,
+            Map<RecordPart, Decoded> decoded,
+            Function<String, RuntimeException> refusal) {
+        FileEncoder encoder = encoders.get(part);
+        if (encoder == null || part.of(record).isEmpty()) {
+            return part.of(record);
+        }
+        // The id of a schema begins with a zero byte, and JSON never does.
+        Bytes json = Optional.ofNullable(decoded.get(part))
+                .map(Decoded::json)
+                .orElseGet(() -> part.of(record).filter(bytes -> bytes.isEmpty() || bytes.at(0) != 0))
+                .orElseThrow(() -> refusal.apply(
+                        optionOf(part) + " needs JSON, but the source of this export could not decode the record."));
+        // Many files begin with the same key, so the value helps to tell them apart.
+        return Optional.of(encoder.encode(
+                json, part == RecordPart.KEY ? record.value().orElse(Bytes.EMPTY) : Bytes.EMPTY, refusal));
+    }
+}
