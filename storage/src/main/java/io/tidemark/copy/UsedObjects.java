@@ -2,6 +2,7 @@ package io.tidemark.copy;
 
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
@@ -53,11 +54,11 @@ final class UsedObjects {
     private void addObjectsOf(PartitionId partition, PartitionHead head, ItemKey key, Item item) {
         PartitionHead.Offsets offsets = head.offsets();
         switch (key.sortKey().charAt(0)) {
-            case 'H' -> add(head.tail(), offsets.low() < offsets.high());
-            case 'B' -> {
-                BatchReferencePage page = BatchReferencePage.decode(key, item);
-                add(page.references(), page.lastOffset() >= Math.max(offsets.low(), offsets.merged()));
-            }
+            case 'H' -> add(head.tailWithOffsets(), offsets.low());
+            case 'B' ->
+                add(
+                        BatchReferencePage.decode(key, item).referencesWithOffsets(),
+                        Math.max(offsets.low(), offsets.merged()));
             case 'S' -> {
                 LogSegment segment = LogSegment.decode(key, item);
                 add(segment.objectKey(partition), !segment.blocks().isEmpty() && segment.lastOffset() >= offsets.low());
@@ -74,10 +75,10 @@ final class UsedObjects {
         }
     }
 
-    private void add(List<BatchReference> references, boolean isNeeded) {
-        for (BatchReference reference : references) {
-            if (reference instanceof BatchReference.InObject batch) {
-                add(batch.object().objectKey(), isNeeded);
+    private void add(List<BatchReferenceWithOffset> references, long neededFrom) {
+        for (BatchReferenceWithOffset each : references) {
+            if (each.reference() instanceof BatchReference.InObject batch) {
+                add(batch.object().objectKey(), each.lastOffset() >= neededFrom);
             }
         }
     }

@@ -4,6 +4,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.CorruptBatchException;
@@ -11,6 +12,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,7 +22,8 @@ import java.util.function.LongFunction;
 
 /**
  * Reads complete batches of one partition, like Kafka's Fetch. The first batch contains the requested offset, so it can
- * begin before this offset. A fetch ends before a damaged batch, and fails only if it begins there. Thread-safe.
+ * begin before this offset. A fetch ends before a damaged or missing batch, and fails only if it begins there.
+ * Thread-safe.
  *
  * <p>Kafka's implementation is {@code kafka.server.ReplicaManager.readFromLog} and
  * {@code kafka.cluster.Partition.readRecords}.
@@ -151,6 +154,11 @@ public final class PartitionFetcher {
                 throw e;
             }
             return read.apply(e.firstOffset());
+        } catch (StoreUnavailableException e) {
+            if (e.getCause() instanceof StalePartitionHeadException missing && missing.firstOffset() > from) {
+                return read.apply(missing.firstOffset());
+            }
+            throw e;
         }
     }
 

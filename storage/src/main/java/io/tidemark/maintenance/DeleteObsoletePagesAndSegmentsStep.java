@@ -141,7 +141,8 @@ final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
         long end = Math.max(1, offsets.sealed());
         Optional<Long> page = firstOffset(BatchReferencePage.between(partition, 0, end, 1));
         Optional<Long> segment = ItemIterator.first(items, LogSegment.between(partition, 0, end, 1))
-                .map(found -> LogSegment.decode(found.key(), found.item()).fromOffset());
+                .map(found -> LogSegment.decode(found.key(), found.item()))
+                .map(first -> Math.max(first.fromOffset(), first.firstOffset()));
         return Math.min(page.orElse(offsets.sealed()), segment.orElse(offsets.sealed()));
     }
 

@@ -260,6 +260,11 @@ final class MergePagesStep {
         // after a crash in this loop, DeleteObsoletePagesAndSegmentsStep deletes the remaining merged pages
         deleting.forEach(
                 merged, page -> items.delete(BatchReferencePage.key(job.partition(), page.baseOffset()), List.of()));
+        if (plan.pages().get(0).baseOffset() < segment.firstOffset()) {
+            // The merge has left out deleted batches, so no trim will follow that forgets their aborts.
+            new DeleteObsoletePagesAndSegmentsStep(items)
+                    .removeAbortedTransactions(job.partition(), applied.item().offsets());
+        }
         return new MaintenanceStepResult.Done(applied.item(), true);
     }
 }

@@ -34,8 +34,11 @@ final class SegmentDraft implements AutoCloseable {
         this.plan = plan;
         this.objects = objects;
         this.object = object;
+        // Deleted batches are left out, so that a trim gets a partition past a lost one.
         this.references = plan.pages().stream()
                 .flatMap(page -> page.referencesWithOffsets().stream())
+                .filter(batch ->
+                        batch.lastOffset() >= plan.job().head().offsets().low())
                 .toList();
     }
 
@@ -56,7 +59,8 @@ final class SegmentDraft implements AutoCloseable {
             batches.forEach(spans::add);
             copied += ranges.size();
         } catch (StalePartitionHeadException e) {
-            fail(new StoreUnavailableException(Effect.NONE, "a batch is missing, although a page refers to it", e));
+            fail(new StoreUnavailableException(
+                    Effect.NONE, "a batch is missing, although a page refers to it; see `tidemark repair`", e));
         } catch (RuntimeException e) {
             fail(e);
         }
@@ -65,7 +69,7 @@ final class SegmentDraft implements AutoCloseable {
     private SegmentWriter writer() {
         if (writer.isEmpty()) {
             MaintenanceStepInput job = plan.job();
-            long firstOffset = plan.pages().get(0).baseOffset();
+            long firstOffset = references.get(0).baseOffset();
             writer = Optional.of(new SegmentWriter(
                     objects, job.partition(), job.head().offsets().merged(), firstOffset, object));
         }
@@ -82,11 +86,14 @@ final class SegmentDraft implements AutoCloseable {
 
     /** Drops the pages that are not begun yet. A segment must end where a page ends. */
     void endAfterCurrentPage() {
-        int end = 0;
-        for (int page = 0; end < copied; page++) {
-            end += plan.pages().get(page).references().size();
-        }
-        references = references.subList(0, end);
+        long lastCopied = isBegun() ? references.get(copied - 1).lastOffset() : -1;
+        long end = plan.pages().stream()
+                .mapToLong(BatchReferencePage::baseOffset)
+                .filter(begin -> begin > lastCopied)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+        references =
+                references.stream().filter(batch -> batch.baseOffset() < end).toList();
     }
 
     /**

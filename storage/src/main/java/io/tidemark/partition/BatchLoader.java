@@ -187,7 +187,7 @@ public final class BatchLoader {
         return objects.describeLoss(source.objectKey())
                 .map(loss -> new StalePartitionHeadException(
                         message, new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, loss).at(offset)))
-                .orElseGet(() -> new StalePartitionHeadException(message));
+                .orElseGet(() -> new StalePartitionHeadException(message).at(offset));
     }
 
     /**
@@ -322,7 +322,7 @@ public final class BatchLoader {
                 damage.error(),
                 "The batch at offset " + range.baseOffset() + " is damaged: " + damage.getMessage()
                         + ". It was read from " + source
-                        + ". `tidemark audit --deep` lists all damage, and what to do.",
+                        + ". `tidemark audit --deep` lists all damage, and `tidemark repair` makes the partition readable again.",
                 damage);
     }
 }

@@ -7,6 +7,8 @@ import io.tidemark.store.StoreUnavailableException;
 public sealed class StalePartitionHeadException extends RuntimeException permits SegmentsJoinedException {
     private static final long serialVersionUID = 1L;
 
+    private long firstOffset = -1;
+
     public StalePartitionHeadException(String message) {
         super(message);
     }
@@ -16,9 +18,23 @@ public sealed class StalePartitionHeadException extends RuntimeException permits
         super(message, loss);
     }
 
+    /** Notes the first offset of the batch, run or block whose object is gone. */
+    StalePartitionHeadException at(long offset) {
+        firstOffset = offset;
+        return this;
+    }
+
+    /** Returns the offset of {@link #at}, or -1 if it is not known. */
+    public long firstOffset() {
+        return firstOffset;
+    }
+
     /** Returns the failure for data that fresh heads still refer to. Clients may retry: an operator can bring it back. */
     public StoreUnavailableException lasting(int partition) {
-        return StoreUnavailableException.withAdvice("Partition " + partition + " cannot be read: " + getMessage()
-                + ". If this lasts, data is missing: run `tidemark audit`, and see docs/backup-and-restore.md.");
+        StoreUnavailableException failure = StoreUnavailableException.withAdvice("Partition " + partition
+                + " cannot be read: " + getMessage() + ". If this lasts, data is missing: `tidemark audit` lists it,"
+                + " and `tidemark repair` makes the partition readable again. See docs/backup-and-restore.md.");
+        failure.initCause(this);
+        return failure;
     }
 }

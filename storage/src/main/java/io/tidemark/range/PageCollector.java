@@ -3,7 +3,6 @@ package io.tidemark.range;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.partition.ParallelTaskRunner;
-import io.tidemark.record.CorruptBatchException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +27,7 @@ final class PageCollector {
     private final List<RangeRecord> records = new ArrayList<>();
     private long sizeBytes;
     private Optional<Duration> measuringEnd = Optional.empty();
-    private Optional<CorruptBatchException> damage = Optional.empty();
+    private Optional<RuntimeException> damage = Optional.empty();
 
     /** A page that neither has a record nor moves a cursor would be requested again for ever. */
     private boolean hasAdvanced;
@@ -49,7 +48,7 @@ final class PageCollector {
                 });
     }
 
-    /** @throws CorruptBatchException if damage is all that is left for this page */
+    /** Throws if damaged or missing data is all that is left for this page. */
     List<RangeRecord> collect(List<PartitionScanner> scanners) {
         scanners.forEach(this::enqueue);
         while (hasMore()) {

@@ -72,7 +72,7 @@ final class PartitionScanner {
     /** Set when a step has met damage. The sound ranges beside it can only be read without it. */
     private boolean readsSingleRanges;
 
-    private Optional<CorruptBatchException> damage = Optional.empty();
+    private Optional<RuntimeException> damage = Optional.empty();
 
     /**
      * A record that belongs on a page.
@@ -166,7 +166,7 @@ final class PartitionScanner {
     }
 
     /** Returns why the search cannot go on after the matches that it has. The cursor stays before the damage. */
-    Optional<CorruptBatchException> damage() {
+    Optional<RuntimeException> damage() {
         return damage;
     }
 
@@ -305,15 +305,17 @@ final class PartitionScanner {
                 return;
             }
             closeStretch();
-            if (++staleSnapshots == PartitionReader.MAX_ATTEMPTS) {
-                throw e.lasting(partition);
+            // Data seldom moves twice in a row, so an object is probably missing.
+            readsSingleRanges |= ++staleSnapshots > 1;
+            if (staleSnapshots == PartitionReader.MAX_ATTEMPTS) {
+                damage = Optional.of(e.lasting(partition));
             }
         }
     }
 
     /** The second try has a new snapshot, because the damaged data may have been deleted since. */
     private void retryOrStopAt(CorruptBatchException met) {
-        damage = Optional.of(met).filter(any -> readsSingleRanges);
+        damage = readsSingleRanges ? Optional.of(met) : Optional.empty();
         readsSingleRanges = true;
         closeStretch();
     }

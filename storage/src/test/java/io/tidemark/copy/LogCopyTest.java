@@ -130,6 +130,17 @@ final class LogCopyTest {
         assertThat(target.readAll(topic, 1)).isEqualTo(source.readAll(topic, 1));
     }
 
+    @Test
+    void lostBatchBelowTheLogStartIsNotNeeded() {
+        source.append(topic, 0, LARGE);
+        source.objects().delete(source.keys("data/"));
+        source.append(topic, 0, LARGE);
+        source.deleteBefore(new TopicPartition(topic.name(), 0), LARGE.length);
+
+        assertThat(copy(StoreInterceptor.NONE).audit().findings()).isEmpty();
+        assertCopied();
+    }
+
     private static Predicate<StoreCall> write(ItemKey key) {
         return call -> call.isWrite() && call.isFor(key);
     }

@@ -171,14 +171,14 @@ final class MergePagesStepTest {
     }
 
     @Test
-    void mergeBeginsWithThePageThatContainsTheLogStart() {
+    void mergeBeginsWithTheBatchAtTheLogStart() {
         oldPages(3);
         env.deleteBefore(ConcurrentChangeEnvironment.CONTESTED, PAGE + 5);
 
         run(env.items());
 
         LogSegment segment = segment(0);
-        assertThat(segment.blocks().get(0).baseOffset()).isEqualTo(PAGE);
+        assertThat(segment.blocks().get(0).baseOffset()).isEqualTo(PAGE + 5);
         assertThat(segment.lastOffset()).isEqualTo(3 * PAGE - 1);
         assertThat(hasPage(0))
                 .as("the page is left for DeleteObsoletePagesAndSegmentsStep")

@@ -4,6 +4,7 @@ import static io.tidemark.range.RangeTestTopic.limits;
 import static io.tidemark.range.RangeTestTopic.times;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.layout.BatchReference;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
@@ -11,6 +12,7 @@ import io.tidemark.record.ResultOrError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,28 @@ class DamagedRangeTest {
         log.damageBatch(log.partition(0), offset);
 
         assertThat(readUntilDamage(log.query(TimeRange.ALL, order), limit, offset))
+                .isEqualTo(sound);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TIME,      3, 100, 10 15 20 25 30 35 45",
+        "TIME,      1,   2, 10 15 25 35 45",
+        "PARTITION, 2, 100, 10 20 15 25 35 45",
+        "NEWEST,    1, 100, 45 40 35 30 25 15"
+    })
+    void soundRecordsComeFirstAndThenAPageNamesTheMissingObject(
+            RangeQuery.Order order, int offset, int limit, String sound) {
+        String key = ((BatchReference.InObject)
+                        log.head(log.topic.partition(0)).tail().get(offset))
+                .object()
+                .objectKey();
+        log.objects().delete(List.of(key));
+
+        assertThat(readUntilFailure(
+                        log.query(TimeRange.ALL, order),
+                        limit,
+                        failure -> assertThat(failure).asString().contains("KAFKA_STORAGE_ERROR", key)))
                 .isEqualTo(sound);
     }
 
@@ -84,6 +108,10 @@ class DamagedRangeTest {
     }
 
     private String readUntilDamage(RangeQuery query, int limit, int offset) {
+        return readUntilFailure(query, limit, failure -> assertNamesDamage(failure, offset));
+    }
+
+    private String readUntilFailure(RangeQuery query, int limit, Consumer<ResultOrError<RangePage>> checkFailure) {
         List<Long> read = new ArrayList<>();
         ResultOrError<RangePage> next = log.reader.readRange(query, Optional.empty(), limits(limit));
         while (next instanceof ResultOrError.Success<RangePage> page) {
@@ -92,7 +120,7 @@ class DamagedRangeTest {
             read.addAll(times(page.value()));
             next = log.reader.readRange(query, page.value().nextToken(), limits(limit));
         }
-        assertNamesDamage(next, offset);
+        checkFailure.accept(next);
         return read.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
