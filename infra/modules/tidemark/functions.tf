@@ -31,7 +31,7 @@ locals {
     fetch = {
       description = "Reads records"
       timeout_s   = 25
-      concurrency = -1
+      concurrency = var.fetch_reserved_concurrency
       items       = ["dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query"]
       objects     = { data = ["s3:GetObject"], segments = ["s3:GetObject"] }
       lists       = true
@@ -216,6 +216,7 @@ resource "aws_lambda_function" "this" {
     variables = merge(
       local.environment,
       { QUARKUS_LAMBDA_HANDLER = each.key },
+      each.key == "fetch" ? { TIDEMARK_MAX_PARALLEL_READS = tostring(var.max_parallel_reads) } : {},
       each.key == "maintenance" ? local.capacity_environment : {},
       each.key == "maintenance" && var.maintenance_helpers > 0 ? { TIDEMARK_MAINTENANCE_HELPERS = tostring(var.maintenance_helpers) } : {},
       each.key == "wake" ? local.wake_environment : {},

@@ -241,8 +241,9 @@ variable "environment" {
     condition = length(setintersection(keys(var.environment), [
       "QUARKUS_LAMBDA_HANDLER", "TIDEMARK_STORE", "TIDEMARK_TABLE", "TIDEMARK_BUCKET", "TIDEMARK_CLUSTER_ID",
       "TIDEMARK_MERGE_MAX_AGE_MINUTES", "TIDEMARK_SWEEP_GRACE_MINUTES", "TIDEMARK_METRICS_NAMESPACE", "TIDEMARK_METRIC_LINES",
+      "TIDEMARK_MAX_PARALLEL_READS",
     ])) == 0
-    error_message = "environment must not have variables that the module sets. Use the module's variables cluster_id, merge_max_age_minutes, sweep_grace_minutes, metrics_namespace, metric_lines and table_name."
+    error_message = "environment must not have variables that the module sets. Use the module's variables cluster_id, merge_max_age_minutes, sweep_grace_minutes, metrics_namespace, metric_lines, max_parallel_reads and table_name."
   }
 
   validation {
@@ -502,6 +503,35 @@ variable "route_throttles" {
   validation {
     condition     = alltrue([for operation, _ in var.route_throttles : contains(keys(local.routes), operation)])
     error_message = "route_throttles can only have operations of routes.json as keys: ${join(", ", keys(local.routes))}."
+  }
+}
+
+variable "max_parallel_reads" {
+  description = "Number of functions that one large read or search may use at the same time. 4 fits a new account, and 400 an account that may run 1,000 functions."
+  type        = number
+  default     = 4
+  nullable    = false
+
+  validation {
+    condition     = contains(range(1, 1001), var.max_parallel_reads)
+    error_message = "max_parallel_reads must be a whole number from 1 to 1000."
+  }
+}
+
+variable "fetch_reserved_concurrency" {
+  description = "Maximum number of functions for all reads together, so that readers cannot take those of writers. -1 reserves no concurrency: new accounts cannot reserve any."
+  type        = number
+  default     = -1
+  nullable    = false
+
+  validation {
+    condition     = can(regex("^(-1|[1-9][0-9]*)$", var.fetch_reserved_concurrency))
+    error_message = "fetch_reserved_concurrency must be a whole number above 0, or -1. With 0, each read would fail."
+  }
+
+  validation {
+    condition     = var.fetch_reserved_concurrency < 1 || var.fetch_reserved_concurrency >= var.max_parallel_reads
+    error_message = "fetch_reserved_concurrency is the limit for all reads together, so it must be at least max_parallel_reads. Raise it, or lower max_parallel_reads."
   }
 }
 

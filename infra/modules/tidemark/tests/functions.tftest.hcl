@@ -177,6 +177,44 @@ run "maintenance_can_be_stopped_and_limited" {
   }
 }
 
+run "one_read_leaves_most_functions_of_a_new_account_free" {
+  command = plan
+
+  assert {
+    condition = (
+      aws_lambda_function.this["fetch"].environment[0].variables.TIDEMARK_MAX_PARALLEL_READS == "4"
+      && aws_lambda_function.this["fetch"].reserved_concurrent_executions == -1
+    )
+    error_message = "A new account has ten functions, and can reserve none."
+  }
+}
+
+run "reads_can_be_widened_and_limited" {
+  command = plan
+
+  variables {
+    max_parallel_reads         = 1000
+    fetch_reserved_concurrency = 1000
+  }
+
+  assert {
+    condition = alltrue([
+      for key, f in aws_lambda_function.this :
+      lookup(f.environment[0].variables, "TIDEMARK_MAX_PARALLEL_READS", "") == (key == "fetch" ? "1000" : "")
+      && f.reserved_concurrent_executions == (key == "fetch" ? 1000 : -1)
+    ])
+    error_message = "Only fetch must get the width of a read and the limit."
+  }
+
+  assert {
+    condition = (
+      aws_apigatewayv2_stage.default.default_route_settings[0].throttling_rate_limit >= 2 * 250
+      && aws_apigatewayv2_stage.default.default_route_settings[0].throttling_burst_limit >= var.max_parallel_reads
+    )
+    error_message = "A read starts up to 250 requests a second. The throttle must leave as many to followers, and admit the widest read at once."
+  }
+}
+
 run "helpers_can_only_invoke_maintenance" {
   command = plan
 

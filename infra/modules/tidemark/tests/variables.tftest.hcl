@@ -69,6 +69,38 @@ run "rejects_invalid_numbers" {
   ]
 }
 
+run "rejects_a_read_without_functions" {
+  command = plan
+
+  variables {
+    max_parallel_reads = 0
+    environment        = { TIDEMARK_MAX_PARALLEL_READS = "400" }
+  }
+
+  expect_failures = [var.max_parallel_reads, var.environment]
+}
+
+run "rejects_a_limit_that_stops_all_reads" {
+  command = plan
+
+  variables {
+    fetch_reserved_concurrency = 0
+  }
+
+  expect_failures = [var.fetch_reserved_concurrency]
+}
+
+run "rejects_a_read_above_the_limit_of_all_reads" {
+  command = plan
+
+  variables {
+    max_parallel_reads         = 400
+    fetch_reserved_concurrency = 399
+  }
+
+  expect_failures = [var.fetch_reserved_concurrency]
+}
+
 run "rejects_helpers_with_a_fixed_capacity" {
   command = plan
 
@@ -131,11 +163,12 @@ run "rejects_values_just_above_the_limit" {
     route_throttles      = { createTopics = { rate_per_second = 1, burst = 1 } }
     maintenance_schedule = "rate(1 minutes)"
     runtime              = "java11"
+    max_parallel_reads   = 1001
   }
 
   expect_failures = [
     var.name, var.tags, var.environment, var.metrics_namespace, var.alarm_topic_arns, var.throttle, var.route_throttles,
-    var.maintenance_schedule, var.runtime,
+    var.maintenance_schedule, var.runtime, var.max_parallel_reads,
   ]
 }
 
