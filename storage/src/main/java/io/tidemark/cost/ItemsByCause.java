@@ -5,6 +5,7 @@ import io.tidemark.layout.SchemaGuidItem;
 import io.tidemark.layout.SchemaItem;
 import io.tidemark.layout.SubjectItem;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
@@ -13,8 +14,6 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemUpdateAction;
-import java.time.Clock;
-import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ import java.util.function.Function;
  * Passes each call on to the store of its cause, which can count it. The cause follows from the key; see "What is stored"
  * in docs/internals/architecture.md. Thread-safe.
  */
-public final class ItemsByCause implements ItemStore {
+public final class ItemsByCause extends ForwardingItemStore {
     private static final Set<String> CLUSTER_KEYS = Set.of("N", "T", "U");
     private static final Set<String> REGISTRY_KEYS =
             Set.of(SubjectItem.PARTITION_KEY, SchemaItem.PARTITION_KEY, SchemaGuidItem.PARTITION_KEY);
@@ -36,6 +35,7 @@ public final class ItemsByCause implements ItemStore {
 
     /** @param storeOf returns the store for a cause. All must have the same items. */
     public ItemsByCause(Function<CostCause, ItemStore> storeOf) {
+        super(storeOf.apply(CostCause.TABLE_READS));
         for (CostCause cause : CostCause.values()) {
             stores.put(cause, storeOf.apply(cause));
         }
@@ -56,26 +56,6 @@ public final class ItemsByCause implements ItemStore {
     public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
         boolean areObjects = keys.stream().anyMatch(key -> key.partitionKey().startsWith("D#"));
         return store(areObjects ? CostCause.TABLE_READS : CostCause.POLLS).getAllEventuallyConsistent(keys);
-    }
-
-    @Override
-    public Optional<String> tableName() {
-        return store(CostCause.TABLE_READS).tableName();
-    }
-
-    @Override
-    public boolean isDirectory() {
-        return store(CostCause.TABLE_READS).isDirectory();
-    }
-
-    @Override
-    public void eraseDeleted() {
-        store(CostCause.OTHER_WRITES).eraseDeleted();
-    }
-
-    @Override
-    public Instant now(Clock processClock) {
-        return store(CostCause.TABLE_READS).now(processClock);
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.tidemark.partition;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.record.Bytes;
+import io.tidemark.store.ForwardingObjectStore;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
-import io.tidemark.store.ObjectWriter;
-import io.tidemark.store.StoredObject;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -15,8 +15,7 @@ import java.util.Optional;
  * Object store that keeps the newest objects of this process in memory. So a reader at the end of a partition needs no
  * request to the store. Objects never change, so the copies are always correct. Thread-safe.
  */
-public final class RecentObjectCache implements ObjectStore {
-    private final ObjectStore objects;
+public final class RecentObjectCache extends ForwardingObjectStore {
     private final LruCache<String, Bytes> recent;
 
     /**
@@ -25,13 +24,13 @@ public final class RecentObjectCache implements ObjectStore {
      * @param maxBytes maximum size of all objects in memory together; with 0, none are kept
      */
     public RecentObjectCache(ObjectStore objects, long maxBytes) {
-        this.objects = objects;
+        super(objects);
         this.recent = new LruCache<>(maxBytes, content -> content.size() + LruCache.SMALL_ENTRY_BYTES);
     }
 
     @Override
     public boolean putIfAbsent(String key, Bytes content) {
-        boolean isCreated = objects.putIfAbsent(key, content);
+        boolean isCreated = super.putIfAbsent(key, content);
         if (isCreated) {
             recent.put(key, content);
         }
@@ -52,6 +51,13 @@ public final class RecentObjectCache implements ObjectStore {
     }
 
     @Override
+    public boolean readInto(String key, long position, ByteBuffer target) {
+        Optional<Bytes> content = kept(new ObjectRange(key, position, target.remaining()));
+        content.ifPresent(bytes -> target.put(bytes.asByteBuffer()));
+        return content.isPresent() || super.readInto(key, position, target);
+    }
+
+    @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
         List<Optional<Bytes>> contents =
                 new ArrayList<>(ranges.stream().map(this::kept).toList());
@@ -62,35 +68,15 @@ public final class RecentObjectCache implements ObjectStore {
             }
         }
         if (!missing.isEmpty()) {
-            Iterator<Optional<Bytes>> read = objects.getAll(missing).iterator();
+            Iterator<Optional<Bytes>> read = super.getAll(missing).iterator();
             contents.replaceAll(content -> content.isPresent() ? content : read.next());
         }
         return contents;
     }
 
     @Override
-    public ObjectWriter write(String key) {
-        return objects.write(key);
-    }
-
-    @Override
-    public Optional<String> describeLoss(String key) {
-        return objects.describeLoss(key);
-    }
-
-    @Override
-    public boolean isLocal() {
-        return objects.isLocal();
-    }
-
-    @Override
-    public List<StoredObject> list(String prefix, String after, int limit) {
-        return objects.list(prefix, after, limit);
-    }
-
-    @Override
     public void delete(List<String> keys) {
-        objects.delete(keys);
+        super.delete(keys);
         keys.forEach(recent::remove);
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ForwardingObjectStore;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -33,7 +34,7 @@ import java.util.stream.Collectors;
  * Object store that keeps small batch objects in the item store (DynamoDB). All other objects go to the wrapped object
  * store (S3). The object key determines the store; see {@link SmallObjectItem}. Thread-safe.
  */
-public final class SizeRoutingObjectStore implements ObjectStore {
+public final class SizeRoutingObjectStore extends ForwardingObjectStore {
     /** Maximum number of attempts to store a small object while the item store is unavailable. */
     private static final int MAX_PUTS = 3;
 
@@ -47,6 +48,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     private final Executor executor;
 
     private SizeRoutingObjectStore(ObjectStore objects, ItemStore items, Executor executor) {
+        super(objects);
         this.objects = objects;
         this.items = items;
         this.executor = executor;
@@ -130,9 +132,12 @@ public final class SizeRoutingObjectStore implements ObjectStore {
 
     @Override
     public boolean readInto(String key, long position, ByteBuffer target) {
-        return SmallObjectItem.key(key).isPresent()
-                ? ObjectStore.super.readInto(key, position, target)
-                : objects.readInto(key, position, target);
+        if (SmallObjectItem.key(key).isEmpty()) {
+            return objects.readInto(key, position, target);
+        }
+        Optional<Bytes> content = get(key, position, target.remaining());
+        content.ifPresent(bytes -> target.put(bytes.asByteBuffer()));
+        return content.isPresent();
     }
 
     private static Bytes part(ItemKey key, Item item, long position, int length) {
@@ -196,16 +201,6 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public Optional<String> describeLoss(String key) {
         return SmallObjectItem.key(key).isPresent() ? Optional.empty() : objects.describeLoss(key);
-    }
-
-    @Override
-    public void checkFreeSpace() {
-        objects.checkFreeSpace();
-    }
-
-    @Override
-    public boolean isLocal() {
-        return objects.isLocal();
     }
 
     @Override

@@ -13,67 +13,51 @@ import java.util.Set;
  *
  * <p>It hides the throttling. So do not use it for work that must slow down then, such as appends and maintenance.
  */
-public final class RetryingItemStore implements ItemStore {
-    private final ItemStore items;
+public final class RetryingItemStore extends ForwardingItemStore {
     private final RuntimeEnvironment environment;
 
     public RetryingItemStore(ItemStore items, RuntimeEnvironment environment) {
-        this.items = items;
+        super(items);
         this.environment = environment;
     }
 
     @Override
     public Optional<Item> get(ItemKey key) {
-        return ThrottlingRetry.briefly(environment, () -> items.get(key));
+        return ThrottlingRetry.briefly(environment, () -> super.get(key));
     }
 
     @Override
     public Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
-        return ThrottlingRetry.briefly(environment, () -> items.getAll(keys));
+        return ThrottlingRetry.briefly(environment, () -> super.getAll(keys));
     }
 
     @Override
     public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
-        return ThrottlingRetry.briefly(environment, () -> items.getAllEventuallyConsistent(keys));
+        return ThrottlingRetry.briefly(environment, () -> super.getAllEventuallyConsistent(keys));
     }
 
     @Override
     public ItemQueryResult query(ItemRangeQuery range) {
-        return ThrottlingRetry.briefly(environment, () -> items.query(range));
+        return ThrottlingRetry.briefly(environment, () -> super.query(range));
     }
 
     @Override
     public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-        return ThrottlingRetry.briefly(environment, () -> items.put(key, item, conditions));
+        return ThrottlingRetry.briefly(environment, () -> super.put(key, item, conditions));
     }
 
     @Override
     public ConditionalWriteResult<Item> delete(ItemKey key, List<ItemCondition> conditions) {
-        return ThrottlingRetry.briefly(environment, () -> items.delete(key, conditions));
+        return ThrottlingRetry.briefly(environment, () -> super.delete(key, conditions));
     }
 
     @Override
     public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
-        return ThrottlingRetry.briefly(environment, () -> items.update(key, update));
-    }
-
-    @Override
-    public Optional<String> tableName() {
-        return items.tableName();
-    }
-
-    @Override
-    public boolean isDirectory() {
-        return items.isDirectory();
-    }
-
-    @Override
-    public void eraseDeleted() {
-        items.eraseDeleted();
+        return ThrottlingRetry.briefly(environment, () -> super.update(key, update));
     }
 
     @Override
     public Instant now(Clock processClock) {
-        return ThrottlingRetry.briefly(environment, () -> items.now(processClock));
+        return ThrottlingRetry.briefly(environment, () -> super.now(processClock));
     }
 }

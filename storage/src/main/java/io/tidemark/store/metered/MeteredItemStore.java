@@ -2,6 +2,7 @@ package io.tidemark.store.metered;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
@@ -24,7 +25,7 @@ import java.util.Set;
  * <p>Write units are estimates. DynamoDB charges for the larger of the old and the new item. This class takes the old
  * size from a cache, which can be stale. On a cache miss, only the new size counts.
  */
-public final class MeteredItemStore implements ItemStore {
+public final class MeteredItemStore extends ForwardingItemStore {
     /** About 3 MB of heap. Only items above one write unit are remembered. */
     private static final int MAX_REMEMBERED_SIZES = 10_000;
 
@@ -40,6 +41,7 @@ public final class MeteredItemStore implements ItemStore {
     }
 
     private MeteredItemStore(ItemStore items, StoreUsageCounter meter, LruCache<ItemKey, Long> sizes) {
+        super(items);
         this.items = items;
         this.meter = meter;
         this.sizes = sizes;
@@ -83,21 +85,6 @@ public final class MeteredItemStore implements ItemStore {
         remember(key, bytes);
         meter.add(Count.ITEMS_RETURNED, item.isPresent() ? 1 : 0);
         meter.add(Count.READ_UNITS, units(bytes, READ_UNIT_BYTES));
-    }
-
-    @Override
-    public Optional<String> tableName() {
-        return items.tableName();
-    }
-
-    @Override
-    public boolean isDirectory() {
-        return items.isDirectory();
-    }
-
-    @Override
-    public void eraseDeleted() {
-        items.eraseDeleted();
     }
 
     @Override

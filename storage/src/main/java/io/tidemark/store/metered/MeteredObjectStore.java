@@ -1,6 +1,8 @@
 package io.tidemark.store.metered;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.ForwardingObjectStore;
+import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
@@ -10,11 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Counts the requests to another object store, and the bytes that they read and write. Thread-safe. */
-public final class MeteredObjectStore implements ObjectStore {
+public final class MeteredObjectStore extends ForwardingObjectStore {
     /** The adapter for S3 uploads a larger object in parts of this size. */
     private static final int PART_BYTES = 8 << 20;
 
-    private final ObjectStore objects;
     private final StoreUsageCounter meter;
     private final boolean isLocal;
 
@@ -24,7 +25,7 @@ public final class MeteredObjectStore implements ObjectStore {
     }
 
     private MeteredObjectStore(ObjectStore objects, StoreUsageCounter meter, boolean isLocal) {
-        this.objects = objects;
+        super(objects);
         this.meter = meter;
         this.isLocal = isLocal;
     }
@@ -40,55 +41,52 @@ public final class MeteredObjectStore implements ObjectStore {
     }
 
     @Override
-    public void checkFreeSpace() {
-        objects.checkFreeSpace();
-    }
-
-    @Override
     public boolean putIfAbsent(String key, Bytes content) {
         meter.add(Count.OBJECT_PUTS, 1);
         meter.add(Count.OBJECT_BYTES_WRITTEN, content.size());
-        return objects.putIfAbsent(key, content);
+        return super.putIfAbsent(key, content);
     }
 
     @Override
     public ObjectWriter write(String key) {
         meter.add(Count.OBJECT_PUTS, 1);
-        return new MeteredObjectWriter(objects.write(key));
+        return new MeteredObjectWriter(super.write(key));
     }
 
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         meter.add(Count.OBJECT_GETS, 1);
-        Optional<Bytes> range = objects.get(key, position, length);
+        Optional<Bytes> range = super.get(key, position, length);
         range.ifPresent(bytes -> meter.add(Count.OBJECT_BYTES_READ, bytes.size()));
         return range;
+    }
+
+    @Override
+    public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
+        return ranges.stream()
+                .map(range -> get(range.key(), range.position(), range.length()))
+                .toList();
     }
 
     @Override
     public boolean readInto(String key, long position, ByteBuffer target) {
         meter.add(Count.OBJECT_GETS, 1);
         int before = target.position();
-        boolean exists = objects.readInto(key, position, target);
+        boolean exists = super.readInto(key, position, target);
         meter.add(Count.OBJECT_BYTES_READ, target.position() - before);
         return exists;
     }
 
     @Override
-    public Optional<String> describeLoss(String key) {
-        return objects.describeLoss(key);
-    }
-
-    @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         meter.add(Count.OBJECT_LISTS, 1);
-        return objects.list(prefix, after, limit);
+        return super.list(prefix, after, limit);
     }
 
     @Override
     public void delete(List<String> keys) {
         meter.add(Count.OBJECT_DELETES, keys.size());
-        objects.delete(keys);
+        super.delete(keys);
     }
 
     private final class MeteredObjectWriter implements ObjectWriter {
