@@ -1,5 +1,7 @@
 package io.tidemark.copy;
 
+import java.util.List;
+
 /** A copy cannot begin or go on. The message says what to do. */
 final class CopyException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -8,6 +10,9 @@ final class CopyException extends RuntimeException {
             " Copy a stopped directory, a deployment whose clients and maintenance are stopped, or a"
                     + " table that was restored from a running one.";
 
+    private static final String OLD_TARGET =
+            " A deployment before release 0.9.0 takes an unfinished copy for leftovers, and removes it.";
+
     CopyException(String message) {
         super(message);
     }
@@ -15,6 +20,17 @@ final class CopyException extends RuntimeException {
     static CopyException sourceChanged() {
         return new CopyException(
                 "The source has changed during the copy." + SOURCES + " You can use the same target again.");
+    }
+
+    static CopyException itemsLost() {
+        return new CopyException("Items that were copied have changed in the target, or are gone." + OLD_TARGET
+                + " Upgrade the target, stop its clients, and run this again.");
+    }
+
+    static CopyException topicsLost(List<String> names) {
+        return new CopyException("The target lacks these topics, or some of their records: " + String.join(", ", names)
+                + "." + OLD_TARGET
+                + " Unless you have deleted them there, copy into a new target of release 0.9.0 or later.");
     }
 
     static CopyException missing(String what) {

@@ -3,6 +3,7 @@ package io.tidemark.copy;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.SchemaItem;
@@ -10,6 +11,8 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnfinishedCopy.Phase;
 import io.tidemark.layout.UserItem;
+import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
@@ -24,11 +27,13 @@ import io.tidemark.topic.TopicId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -43,8 +48,9 @@ import java.util.stream.Collectors;
  * <ol>
  *   <li>Hash the source's items, and mark the target with that hash. Remove its items that the source does not have.
  *   <li>Copy the objects, and then all items but the topics, which wait in purge entries. A second run skips what is there.
- *   <li>Hash the source again. If that differs, the items may not fit together, and the copy fails.
- *   <li>Write the topics, audit the target, and remove the mark.
+ *   <li>Hash the source again. If that differs, the items may not fit together, and the copy fails. It also fails if the target
+ *       has lost an item: releases before 0.9.0 do not know the mark, and clean up.
+ *   <li>Write the topics, audit the target, check that each topic has arrived, and remove the mark.
  * </ol>
  *
  * <p>One instance for each run.
@@ -56,7 +62,9 @@ public final class LogCopy {
     private final Stores to;
     private final BucketOwnership sourceBucket;
     private final LogItems source;
+    private final CopyMark mark;
     private final LogItems target;
+    private final ObjectStore targetBucket;
     private final ObjectCopier objects;
     private final RuntimeEnvironment environment;
     private final Listener listener;
@@ -77,8 +85,13 @@ public final class LogCopy {
     public record Summary(
             int topics, long items, long objects, long bytes, List<NextCommand> nextCommands, AuditReport audit) {}
 
-    /** What one reading of the source has found. */
-    private record Survey(List<ItemWithKey> topicItems, List<Topic> topics, Fingerprint fingerprint) {
+    /**
+     * What one reading of the source has found.
+     *
+     * @param ends the high watermark of each partition, by the key of its head
+     */
+    private record Survey(
+            List<ItemWithKey> topicItems, List<Topic> topics, Fingerprint fingerprint, Map<ItemKey, Long> ends) {
         Map<TopicId, Integer> partitions() {
             return topics.stream().collect(Collectors.toMap(Topic::id, Topic::partitionCount));
         }
@@ -100,8 +113,10 @@ public final class LogCopy {
         this.to = to;
         this.sourceBucket = new BucketOwnership(from.objects(), from.items());
         this.source = new LogItems(from.items(), environment);
-        this.target = new LogItems(to.items(), environment);
-        this.objects = new ObjectCopier(from.objects(), to.objects(), source, target, listener);
+        this.mark = new CopyMark(new LogItems(to.items(), environment), to.bucket());
+        this.target = new LogItems(mark.guard(to.items()), environment);
+        this.targetBucket = mark.guard(SizeRoutingObjectStore.bucketOf(to.objects()));
+        this.objects = new ObjectCopier(from.objects(), targetBucket, source, target, listener);
         this.environment = environment;
         this.listener = listener;
         this.maxKeys = maxKeys;
@@ -116,8 +131,8 @@ public final class LogCopy {
         if (source.retry(() -> UnfinishedCopy.isIn(source.store()))) {
             throw new CopyException("The source is itself an unfinished copy. Finish that one first.");
         }
-        CopyMark mark = new CopyMark(target, to.bucket());
-        requireUsable(mark);
+        mark.load();
+        requireUsable();
         Queue<NextCommand> commands = new ConcurrentLinkedQueue<>();
         UsedObjects used = new UsedObjects(source, "", maxKeys);
         Survey survey = survey("reading the source", (partition, page) -> {
@@ -134,26 +149,36 @@ public final class LogCopy {
                 .filter(earlier -> earlier.fingerprint() == fingerprint)
                 .isPresent();
         Phase phase = mark.get().map(UnfinishedCopy::phase).orElse(Phase.CLEAR);
-        if (phase != Phase.TOPICS) {
+        if (phase == Phase.TOPICS) {
+            // The earlier run may only be suspended.
+            mark.set(mark.get().orElseThrow().fingerprint(), phase);
+        } else {
             // Reading the source has taken time.
-            requireUsable(mark);
+            requireUsable();
             if (phase == Phase.CLEAR || !isSameSource) {
-                begin(survey, mark);
+                begin(survey);
             }
             mark.set(fingerprint, Phase.CONTENT);
             for (Optional<UsedObjects> round = Optional.of(used); round.isPresent(); ) {
+                mark.requireUnchanged();
                 objects.copy(round.get());
                 round = round.get().nextRound();
                 round.ifPresent(next -> source.read(survey.partitions(), next::addAll));
             }
-            copyItems(survey, mark);
+            copyItems(survey);
         }
-        AuditReport audit = finish(mark, isDeep);
+        AuditReport audit = finish(isDeep);
+        List<String> lost = lostTopics(survey);
+        mark.requireUnchanged();
+        mark.remove();
         if (phase == Phase.TOPICS && !isSameSource) {
             throw new CopyException(
                     "The target had all of an earlier copy, which is finished now. But this source differs from"
                             + " what was copied then, and the target lacks that difference. To get it, copy into a new target.\n"
                             + audit.text());
+        }
+        if (!lost.isEmpty()) {
+            throw CopyException.topicsLost(lost);
         }
         return new Summary(
                 survey.topics().size(),
@@ -166,7 +191,7 @@ public final class LogCopy {
                 audit);
     }
 
-    private void requireUsable(CopyMark mark) {
+    private void requireUsable() {
         if (mark.get().isEmpty()) {
             requireUnused();
         } else if (mark.get().get().phase() != Phase.TOPICS && !target.topics().isEmpty()) {
@@ -211,9 +236,13 @@ public final class LogCopy {
                                 TopicItem.decode(entry.key(), entry.item()).topic())
                         .filter(topic -> !topic.deleting())
                         .toList(),
-                new Fingerprint());
+                new Fingerprint(),
+                new ConcurrentHashMap<>());
         LogItems.PageVisitor counting = (partition, page) -> {
             survey.fingerprint().add(page);
+            page.stream()
+                    .filter(entry -> PartitionHead.partitionOf(entry.key()).isPresent())
+                    .forEach(head -> survey.ends().put(head.key(), endOf(head.key(), head.item())));
             visitor.visit(partition, page);
             read.accept(page.size());
         };
@@ -222,14 +251,12 @@ public final class LogCopy {
         return survey;
     }
 
-    private void begin(Survey survey, CopyMark mark) {
+    private void begin(Survey survey) {
         mark.set(survey.fingerprint().value(), Phase.CLEAR);
+        // The condition of a first mark also holds if another run has begun and finished since the last check.
+        requireUsable();
         if (to.items().tableName().isPresent()) {
-            // The new id stops a sweep that began before the mark.
-            target.retry(() -> {
-                new BucketOwnership(to.objects(), to.items()).adopt(environment);
-                return true;
-            });
+            adoptBucket();
         }
         // The purge entries name the partitions of an earlier run, so they go last.
         List<ItemWithKey> purges = target.purgeEntries();
@@ -237,14 +264,28 @@ public final class LogCopy {
                 purges.stream()
                         .map(entry -> PendingTopicPurge.decode(entry.key(), entry.item()))
                         .collect(Collectors.toMap(PendingTopicPurge::topic, PendingTopicPurge::partitionCount)),
-                (partition, page) -> deleteUnlessInSource(page, mark));
+                (partition, page) -> deleteUnlessInSource(page));
         Set<ItemWithKey> wanted = Set.copyOf(survey.purgeEntries());
         mark.requireUnchanged();
         target.delete(purges.stream().filter(entry -> !wanted.contains(entry)).toList());
     }
 
+    /** The table's new id stops a sweep that began before the mark. */
+    private void adoptBucket() {
+        try {
+            target.retry(() -> {
+                new BucketOwnership(targetBucket, target.store()).adopt(environment);
+                return true;
+            });
+        } catch (IllegalStateException e) {
+            // If another run has adopted the bucket meanwhile, the advice to adopt it would be wrong.
+            mark.requireUnchanged();
+            throw e;
+        }
+    }
+
     /** An item that would be written again must stay, because a late deletion could not tell the two apart. */
-    private void deleteUnlessInSource(List<ItemWithKey> entries, CopyMark mark) {
+    private void deleteUnlessInSource(List<ItemWithKey> entries) {
         for (List<ItemWithKey> part : LogItems.inRequests(entries)) {
             List<ItemWithKey> stale = new ArrayList<>(part);
             source.getAll(part.stream().map(ItemWithKey::key).toList())
@@ -254,7 +295,7 @@ public final class LogCopy {
         }
     }
 
-    private void copyItems(Survey survey, CopyMark mark) {
+    private void copyItems(Survey survey) {
         mark.requireUnchanged();
         LongConsumer copied = listener.begin(
                 "items", survey.fingerprint().count() - survey.topicItems().size());
@@ -273,11 +314,16 @@ public final class LogCopy {
             copied.accept(page.size());
         });
         long expected = survey.fingerprint().value();
+        AtomicBoolean lacksItems = new AtomicBoolean();
+        LogItems.PageVisitor compare = (partition, page) -> {
+            // The first page has the topics, which are still in their purge entries.
+            if (!page.equals(survey.topicItems())
+                    && !target.hasAll(page.stream().map(Arrival::of).toList())) {
+                lacksItems.set(true);
+            }
+        };
         if (written.value() != expected
-                || survey("comparing the source", (partition, page) -> {})
-                                .fingerprint()
-                                .value()
-                        != expected) {
+                || survey("comparing the source", compare).fingerprint().value() != expected) {
             mark.set(expected, Phase.CLEAR);
             throw CopyException.sourceChanged();
         }
@@ -285,16 +331,21 @@ public final class LogCopy {
             mark.set(expected, Phase.CLEAR);
             throw new CopyException(
                     "A client has written to the target during the copy. Stop its clients, and run this again."
-                            + " That removes their schemas, users and settings.");
+                            + " That removes their schemas, users and settings. A target needs release 0.9.0 or later.");
+        }
+        if (lacksItems.get() || !target.hasAll(survey.purgeEntries())) {
+            mark.set(expected, Phase.CLEAR);
+            throw CopyException.itemsLost();
         }
         mark.set(expected, Phase.TOPICS);
     }
 
-    private AuditReport finish(CopyMark mark, boolean isDeep) {
+    private AuditReport finish(boolean isDeep) {
         // The deletion of a topic that has arrived replaces its entry, so it does not come back.
         List<ItemWithKey> waiting = target.purgeEntries().stream()
                 .filter(entry -> UnfinishedCopy.topicIn(entry).isPresent())
                 .toList();
+        mark.requireUnchanged();
         target.putMissing(waiting.stream()
                 .flatMap(entry -> UnfinishedCopy.topicIn(entry).stream())
                 .toList());
@@ -304,7 +355,7 @@ public final class LogCopy {
         AuditScope scope =
                 new AuditScope(isDeep, Duration.ofMillis(environment.clock().millis()));
         Map<String, Long> sizes = isDeep ? Map.of() : objects.sizesInTarget(maxKeys);
-        AuditReport audit = target.retry(() -> new DataIntegrityAudit(
+        return target.retry(() -> new DataIntegrityAudit(
                         to.objects(),
                         new RetryingItemStore(to.items(), environment),
                         environment.clock(),
@@ -312,7 +363,30 @@ public final class LogCopy {
                         isDeep ? 1 : PARTITIONS_AUDITED_AT_ONCE,
                         sizes)
                 .runAtEndOfCopy(scope));
-        mark.remove();
-        return audit;
+    }
+
+    /** The audit does not notice a topic that is gone as a whole. Clients may already have written, so an end may be higher. */
+    private List<String> lostTopics(Survey survey) {
+        Set<TopicId> whole = target.topics().stream()
+                .map(entry ->
+                        TopicItem.decode(entry.key(), entry.item()).topic().id())
+                .collect(Collectors.toCollection(HashSet::new));
+        for (List<ItemKey> keys : LogItems.inRequests(List.copyOf(survey.ends().keySet()))) {
+            Map<ItemKey, Item> heads = target.getAll(keys);
+            for (ItemKey key : keys) {
+                Item head = heads.get(key);
+                if (head == null || endOf(key, head) < survey.ends().getOrDefault(key, 0L)) {
+                    whole.remove(PartitionHead.partitionOf(key).orElseThrow().topic());
+                }
+            }
+        }
+        return survey.topics().stream()
+                .filter(topic -> !whole.contains(topic.id()))
+                .map(topic -> topic.name().value())
+                .toList();
+    }
+
+    private static long endOf(ItemKey key, Item head) {
+        return PartitionHead.decode(key, head).offsets().high();
     }
 }

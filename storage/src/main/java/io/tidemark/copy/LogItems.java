@@ -131,6 +131,15 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
         return different;
     }
 
+    /** Returns whether the store has all these items, with this content. */
+    boolean hasAll(List<ItemWithKey> entries) {
+        return inRequests(entries).stream().allMatch(part -> {
+            Map<ItemKey, Item> present =
+                    getAll(part.stream().map(ItemWithKey::key).toList());
+            return part.stream().allMatch(entry -> entry.item().equals(present.get(entry.key())));
+        });
+    }
+
     private boolean putIfAbsent(ItemWithKey entry) {
         return !(retry(() -> store.put(entry.key(), entry.item(), List.of(ItemFormatVersion.absentCondition())))
                         instanceof ConditionalWriteResult.ConditionFailed<Item> failed)

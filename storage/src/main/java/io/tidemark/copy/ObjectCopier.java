@@ -38,9 +38,9 @@ final class ObjectCopier {
     private final AtomicLong objects = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
 
-    ObjectCopier(ObjectStore from, ObjectStore to, LogItems source, LogItems target, LogCopy.Listener listener) {
+    ObjectCopier(ObjectStore from, ObjectStore toBucket, LogItems source, LogItems target, LogCopy.Listener listener) {
         this.from = SizeRoutingObjectStore.bucketOf(from);
-        this.to = SizeRoutingObjectStore.bucketOf(to);
+        this.to = toBucket;
         this.source = source;
         this.target = target;
         this.listener = listener;

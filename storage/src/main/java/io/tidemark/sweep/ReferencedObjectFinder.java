@@ -5,6 +5,7 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TopicItem;
@@ -26,8 +27,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds all objects that heads and pages refer to, so that the sweep keeps them. Thread-safe.
@@ -40,6 +45,8 @@ final class ReferencedObjectFinder {
 
     /** How many partitions are read at the same time. */
     private static final int PARTITIONS_AT_ONCE = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReferencedObjectFinder.class);
 
     private final ObjectStore objects;
     private final ItemStore items;
@@ -55,7 +62,8 @@ final class ReferencedObjectFinder {
         this.executor = executor;
     }
 
-    private record UncheckedPartition(Topic topic, PartitionId id) {}
+    /** @param isTopicChecked is shared by the partitions of a topic, so that only the first without a head reads the others */
+    private record UncheckedPartition(Topic topic, PartitionId id, AtomicBoolean isTopicChecked) {}
 
     /**
      * A partition that was scanned for references to objects.
@@ -88,8 +96,9 @@ final class ReferencedObjectFinder {
         while (topics.hasNext()) {
             ItemQueryResult.ItemWithKey stored = topics.next();
             Topic topic = TopicItem.decode(stored.key(), stored.item()).topic();
+            AtomicBoolean isTopicChecked = new AtomicBoolean();
             for (int i = 0; i < topic.partitionCount(); i++) {
-                group.add(new UncheckedPartition(topic, topic.partition(i)));
+                group.add(new UncheckedPartition(topic, topic.partition(i), isTopicChecked));
                 if (group.size() < PARTITIONS_AT_ONCE) {
                     continue;
                 }
@@ -123,7 +132,9 @@ final class ReferencedObjectFinder {
         PartitionId partition = unchecked.id();
         Optional<PartitionHead> head = raiseObjectCutoff(partition, objectCutoffMs);
         if (head.isEmpty()) {
-            checkDeleted(topic, partition);
+            if (!unchecked.isTopicChecked().getAndSet(true)) {
+                requireNoReferences(topic, partition);
+            }
             return Optional.empty();
         }
         addObjectsOfBatches(head.get().tail(), referenced);
@@ -202,14 +213,28 @@ final class ReferencedObjectFinder {
         return current;
     }
 
-    /** Checks that the topic was deleted, which is the only valid reason for a missing partition head. */
-    private void checkDeleted(Topic topic, PartitionId partition) {
-        boolean exists = items.get(TopicItem.key(topic.name()))
+    /**
+     * Checks that a topic with a missing head can refer to no object. Either it was deleted, or none of its partitions has any
+     * item. A late request of a copy leaves such a topic. Any other item means damage, and batch objects are shared.
+     */
+    private void requireNoReferences(Topic topic, PartitionId headless) {
+        if (!exists(topic)) {
+            return;
+        }
+        boolean hasItems = IntStream.range(0, topic.partitionCount())
+                .mapToObj(i -> PartitionItemKeys.everything(topic.partition(i), 1))
+                .anyMatch(range -> ItemIterator.first(items, range).isPresent());
+        if (hasItems) {
+            throw new IllegalStateException("topic " + topic.name() + " has no head item for partition " + headless
+                    + ". Run `tidemark audit`. If you had deleted this topic, delete it again.");
+        }
+        LOG.warn("the sweep passes over a topic whose partitions have no items; delete it, topic={}", topic.name());
+    }
+
+    private boolean exists(Topic topic) {
+        return items.get(TopicItem.key(topic.name()))
                 .map(item -> TopicItem.decode(TopicItem.key(topic.name()), item).topic())
                 .filter(found -> found.id().equals(topic.id()) && !found.deleting())
                 .isPresent();
-        if (exists) {
-            throw new IllegalStateException("topic " + topic.name() + " has no head item for partition " + partition);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
@@ -10,6 +11,7 @@ import io.tidemark.audit.AuditReport;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
@@ -36,6 +38,7 @@ import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.sweep.DeletedTopicPurge;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -45,10 +48,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -69,6 +75,11 @@ final class LogCopyTest {
     private static final Duration DAY = Duration.ofDays(1);
     private static final MaintenanceRequest DUE = MaintenanceRequest.due(Duration.ofMinutes(5));
     private static final long[] LARGE = LongStream.range(0, 400).toArray();
+
+    /** Stands for a user or an ACL. The copy does not look into such items. */
+    private static final ItemKey REVOKED = new ItemKey("U", "revoked");
+
+    private static final Item REVOKED_ITEM = ProducerIdBlock.first().encode();
 
     private final SweepEnvironment source = new SweepEnvironment(1);
     private final Topic topic = source.create("orders", 2, Map.of("retention.ms", "-1", TopicConfig.KEY_INDEX, "true"));
@@ -257,6 +268,203 @@ final class LogCopyTest {
         assertThat(target.items().get(ProducerIdBlock.key())).isPresent();
     }
 
+    /** The pause begins after the store has answered a read. Before a write, it would only make that request a late one. */
+    @Test
+    @Exhaustive
+    void runThatIsSuspendedAfterAnyReadBringsBackNothingThatClientsDeleteLater() {
+        Topic deleted = source.create("deleted", 1);
+        source.append(deleted, 0, LARGE);
+        source.items().put(REVOKED, REVOKED_ITEM, List.of());
+        FaultInjector counted = new FaultInjector();
+        copy(counted);
+        List<Integer> reads = IntStream.range(0, counted.count())
+                .filter(at -> !counted.calls().get(at).isWrite())
+                .boxed()
+                .toList();
+        assertThat(reads).hasSizeGreaterThan(50);
+        for (int at : reads) {
+            target = new SweepEnvironment(at);
+            AtomicInteger calls = new AtomicInteger();
+            Map<ItemKey, Item> beforeResume = new HashMap<>();
+            List<String> objects = new ArrayList<>();
+            FaultInjector suspended = new FaultInjector().afterEach(call -> {
+                if (calls.getAndIncrement() == at) {
+                    copy(StoreInterceptor.NONE);
+                    target.process().topics().delete(deleted.name());
+                    target.items().delete(REVOKED, List.of());
+                    target.objects().delete(target.keys(ObjectId.KEY_PREFIX));
+                    target.passes(Duration.ofSeconds(2));
+                    beforeResume.putAll(logOf(target));
+                    objects.addAll(target.keys(""));
+                }
+            });
+
+            Throwable failure = catchThrowable(() -> copy(suspended));
+
+            assertThat(logOf(target)).as("after %s", counted.calls().get(at)).isEqualTo(beforeResume);
+            assertThat(target.keys("")).as("after %s", counted.calls().get(at)).isEqualTo(objects);
+            assertThat(deployment(StoreInterceptor.NONE).maintain(DUE).failed()).isEmpty();
+            if (at != reads.get(reads.size() - 1)) {
+                assertThat(failure).as("after %s", counted.calls().get(at)).isInstanceOf(CopyException.class);
+            }
+        }
+    }
+
+    @Test
+    void runThatIsTakenOverBetweenTwoPagesWritesNoFurtherPage() {
+        source.items().put(REVOKED, REVOKED_ITEM, List.of());
+        FaultInjector suspended = new FaultInjector().beforeFirst(write(StoreLayout.key()), () -> {
+            copy(StoreInterceptor.NONE);
+            target.items().delete(REVOKED, List.of());
+        });
+
+        assertThatThrownBy(() -> copy(suspended)).hasMessageContaining("taken over");
+
+        assertThat(target.items().get(REVOKED)).isEmpty();
+    }
+
+    /** Both runs have found the same mark, and the second one is still in its audit. */
+    @Test
+    void runThatIsTakenOverBeforeItsTopicsBringsNoneBack() {
+        stopAt(write(TopicItem.key(topic.name())));
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        FaultInjector suspended = new FaultInjector().afterEach(call -> {
+            if (call.key().contains("purge#") && isFirst.getAndSet(false)) {
+                stopAt(each -> each.kind() == StoreCall.CallType.DELETE && each.isFor(UnfinishedCopy.KEY));
+                TestEnvironment.value(target.process().topics().delete(topic.name()));
+            }
+        });
+
+        assertThatThrownBy(() -> copy(suspended)).hasMessageContaining("taken over");
+
+        assertThat(target.process().topics().all()).isEmpty();
+    }
+
+    @Test
+    void topicThatALateRequestBringsBackStopsNoSweepAndCanBeDeletedAgain() {
+        fill();
+        Tidemark functions = deployment(StoreInterceptor.NONE);
+        FaultInjector suspended = new FaultInjector().beforeFirst(write(TopicItem.key(topic.name())), () -> {
+            copy(StoreInterceptor.NONE);
+            target.process().topics().delete(topic.name());
+            functions.maintain(DUE);
+        });
+        assertThatThrownBy(() -> copy(suspended)).hasMessageContaining("taken over");
+        assertThat(target.process().topics().all()).containsExactly(topic);
+
+        for (int day = 0; day < 4; day++) {
+            target.passes(DAY);
+            assertThat(functions.maintain(DUE).failed()).isEmpty();
+        }
+
+        assertThat(target.keys("")).singleElement().asString().startsWith(BucketMark.KEY_PREFIX);
+        assertThat(target.audit().text()).contains("the head is missing");
+        TestEnvironment.value(target.process().topics().delete(topic.name()));
+        assertThat(target.audit().findings()).isEmpty();
+    }
+
+    /** Releases before 0.9.0 do not know the mark. */
+    private void purgeLikeAnEarlierRelease() {
+        ItemStore withoutMark = new ForwardingItemStore(target.items()) {
+            @Override
+            public Optional<Item> get(ItemKey key) {
+                return key.equals(UnfinishedCopy.KEY) ? Optional.empty() : super.get(key);
+            }
+        };
+        target.passes(DAY);
+        assertThat(new DeletedTopicPurge(withoutMark, target.environment())
+                        .run(target.now(), () -> false)
+                        .entries())
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"N layout", "P#"})
+    void purgeOfAnEarlierReleaseFailsTheCopyAndTheUpgradedTargetTakesTheNextOne(String written) {
+        fill();
+        FaultInjector writes = new FaultInjector()
+                .beforeFirst(call -> call.isWrite() && call.key().startsWith(written), this::purgeLikeAnEarlierRelease);
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("0.9.0", "run this again");
+
+        assertThat(target.process().topics().all()).isEmpty();
+        copy(StoreInterceptor.NONE);
+        assertCopied();
+    }
+
+    @Test
+    void itemThatLeavesTheTargetBeforeTheTopicsFailsTheCopy() {
+        source.items().put(REVOKED, REVOKED_ITEM, List.of());
+        FaultInjector writes = new FaultInjector().afterEach(call -> {
+            if (write(REVOKED).test(call)) {
+                target.items().delete(REVOKED, List.of());
+            }
+        });
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("0.9.0", "run this again");
+
+        assertThat(target.process().topics().all()).isEmpty();
+    }
+
+    @Test
+    void topicThatAnEarlierReleasePurgesBetweenTwoRunsFailsTheSecond() {
+        fill();
+        stopAt(write(TopicItem.key(topic.name())));
+        purgeLikeAnEarlierRelease();
+
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll("orders", "0.9.0", "new target");
+
+        assertThat(UnfinishedCopy.isIn(target.items())).isFalse();
+    }
+
+    @Test
+    void topicThatArrivesWithAnEarlierEndFailsTheCopy() {
+        ItemKey key = PartitionHead.key(topic.partition(1));
+        Item empty = source.items().get(key).orElseThrow();
+        source.append(topic, 1, 5);
+        FaultInjector writes = new FaultInjector()
+                .beforeFirst(
+                        write(TopicItem.key(topic.name())), () -> target.items().put(key, empty, List.of()));
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("orders", "new target");
+    }
+
+    @Test
+    void recordThatAClientWritesAfterItsTopicHasArrivedDoesNotFailTheCopy() {
+        fill();
+        stopAt(call -> call.kind() == StoreCall.CallType.DELETE && call.isFor(UnfinishedCopy.KEY));
+        target.append(topic, 1, 5);
+
+        assertThat(copy(StoreInterceptor.NONE).audit().findings()).isEmpty();
+
+        assertThat(target.readAll(topic, 1)).isEqualTo(18);
+    }
+
+    /** The head is already in the target, so only another reading of the source shows the change. */
+    @Test
+    void sourceThatChangesBehindTheCopiedItemsFailsTheCopy() {
+        FaultInjector writes = new FaultInjector()
+                .beforeFirst(write(PartitionHead.key(topic.partition(1))), () -> source.append(topic, 1, 5));
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("has changed");
+
+        assertThat(target.process().topics().all()).isEmpty();
+    }
+
+    /** Only the hash of what was written shows this change. */
+    @Test
+    void sourceThatChangesAndChangesBackFailsTheCopy() {
+        FaultInjector writes = new FaultInjector()
+                .beforeFirst(write(StoreLayout.key()), () -> source.items().put(REVOKED, REVOKED_ITEM, List.of()))
+                .afterEach(call -> {
+                    if (write(REVOKED).test(call)) {
+                        source.items().delete(REVOKED, List.of());
+                    }
+                });
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("has changed");
+    }
+
     @Test
     void firstMarkThatLandsAfterTheEndIsRemovedByTheNextRun() {
         copy(StoreInterceptor.NONE);
@@ -307,12 +515,7 @@ final class LogCopyTest {
 
     @Test
     void eachMissingObjectButAKeyFileFailsTheCopy() {
-        TestEnvironment.produce(
-                source.process(),
-                new TopicPartition(topic.name(), 0),
-                BatchWriter.plain(
-                        List.of(new NewRecord(1, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of())),
-                        Optional.empty()));
+        TestEnvironment.produce(source.process(), new TopicPartition(topic.name(), 0), batchOfKey(Optional.empty()));
         fill();
         source.sweepAllOrphans();
         assertThat(source.keys("")).anyMatch(key -> key.endsWith(".keys"));
@@ -392,6 +595,8 @@ final class LogCopyTest {
                             functions.maintain(DUE);
                             functions.subscriptions().wakeDue(started::add);
                             functions.queueFunctions().wakeDueAndMeasureLag(started::add);
+                            functions.subscriptions().wakeForItems(List.copyOf(undisturbed.keySet()), started::add);
+                            functions.queueFunctions().wakeForItems(List.copyOf(undisturbed.keySet()), started::add);
                         }
                     }),
                     100);
@@ -480,6 +685,43 @@ final class LogCopyTest {
         }
 
         assertThat(requests.get(1)).isLessThanOrEqualTo(12 * requests.get(0));
+    }
+
+    /** docs/erasing.md names this wait. */
+    @Test
+    void erasedBytesInASharedObjectArriveOnlyForTwoDays() {
+        Topic people =
+                source.create("people", 1, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "60000"));
+        TopicPartition person = new TopicPartition(people.name(), 0);
+        source.process()
+                .produce(new ProduceRequest(
+                        Optional.empty(),
+                        List.of(
+                                new PartitionBatch(person, batchOfKey(Optional.of(Bytes.utf8("secret")))),
+                                new PartitionBatch(
+                                        new TopicPartition(topic.name(), 0), SweepEnvironment.batch(LARGE)))));
+        TestEnvironment.produce(source.process(), person, batchOfKey(Optional.empty()));
+        List<Boolean> hasSecret = new ArrayList<>();
+
+        for (int hours : List.of(2, 46)) {
+            for (int hour = 0; hour < hours; hour++) {
+                source.passes(Duration.ofHours(1));
+                source.process().maintain(DUE);
+            }
+            assertThat(source.head(people.partition(0)).offsets().cleaned()).isEqualTo(2);
+            target = new SweepEnvironment(hours);
+            copy(StoreInterceptor.NONE);
+            hasSecret.add(target.keys("").stream()
+                    .map(key -> target.objects().get(key, 0, 1 << 20).orElseThrow())
+                    .anyMatch(content -> content.utf8().contains("secret")));
+        }
+
+        assertThat(hasSecret).containsExactly(true, false);
+    }
+
+    private static Bytes batchOfKey(Optional<Bytes> value) {
+        return BatchWriter.plain(
+                List.of(new NewRecord(1, Optional.of(Bytes.utf8("k")), value, List.of())), Optional.empty());
     }
 
     @Test

@@ -264,6 +264,42 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
+    void sweepPassesOverATopicWithoutAnyItemAndKeepsTheObjectsOfOthers() {
+        Topic empty = env.create("empty", 70);
+        Topic live = env.create("live", 1);
+        env.append(live, 0, 5);
+        String garbage = env.garbage(DAY);
+        env.noteOrphans();
+        IntStream.range(0, 70).forEach(i -> env.items().delete(PartitionHead.key(empty.partition(i)), List.of()));
+        FaultInjector calls = new FaultInjector();
+
+        new OrphanObjectSweep(env.objects(), env.items(calls), env.environment(), HOUR)
+                .run(env.now(), true, () -> false);
+
+        assertThat(env.exists(garbage)).isFalse();
+        assertThat(env.readAll(live, 0)).isOne();
+        assertThat(calls.calls())
+                .as("an update of the head, and one query, for each partition")
+                .filteredOn(call -> call.key().contains(empty.id().toString()))
+                .hasSize(2 * 70);
+    }
+
+    /** The page names objects, which other topics can share. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void sweepFailsIfATopicWithoutHeadsHasAPage(int partition) {
+        Topic topic = env.create("orders", 2);
+        IntStream.range(0, 17).forEach(i -> env.append(topic, partition, i));
+        String garbage = env.garbage(DAY);
+        env.noteOrphans();
+        env.items().delete(PartitionHead.key(topic.partition(0)), List.of());
+        env.items().delete(PartitionHead.key(topic.partition(1)), List.of());
+
+        assertThatThrownBy(env::swept).hasMessageContainingAll("no head", "delete it again");
+        assertThat(env.exists(garbage)).isTrue();
+    }
+
+    @Test
     void sweepContinuesIfTopicIsDeletedDuringTheSweep() {
         Topic topic = env.create("orders", 2);
         env.append(topic, 1, 5);
