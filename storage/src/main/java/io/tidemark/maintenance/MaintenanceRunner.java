@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -129,8 +130,8 @@ public final class MaintenanceRunner {
                 new MaintenanceTimeLimits(environment.clock(), budget, /* reservesForSweep= */ false);
         MaintenanceReportBuilder report = new MaintenanceReportBuilder();
         MaintenanceStores stores = paced(items, time::isOver);
-        if (!time.isOver() && !waitsForCopy(stores, report) && checkOwnership(stores, report)) {
-            MaintenanceRequest request = MaintenanceRequest.due(budget);
+        MaintenanceRequest request = MaintenanceRequest.due(budget);
+        if (!time.isOver() && !waitsForCopy(stores, report) && checkOwnership(request, stores, report)) {
             PartitionMaintenanceRunner runner = partitionRunner(request, time, report);
             DueEntries due = queue.due(time.start(), report.failures());
             while (due.hasNextPortion() && !time.isOver()) {
@@ -159,7 +160,7 @@ public final class MaintenanceRunner {
         if (usesQueue) {
             beginQueue(due, first, request, time, report);
         }
-        if (!(isIdle && ownedBucket) && !checkOwnership(stores, report)) {
+        if (!(isIdle && ownedBucket) && !checkOwnership(request, stores, report)) {
             return report.build(time, sinceLastRun);
         }
         if (request.topics().isEmpty()) {
@@ -218,10 +219,17 @@ public final class MaintenanceRunner {
         }
     }
 
-    private boolean checkOwnership(MaintenanceStores stores, MaintenanceReportBuilder report) {
+    private boolean checkOwnership(
+            MaintenanceRequest request, MaintenanceStores stores, MaintenanceReportBuilder report) {
         try {
-            new BucketOwnership(stores.objects(), stores.items()).require(environment.random());
-            ownedBucket = true;
+            BucketOwnership ownership = new BucketOwnership(stores.objects(), stores.items());
+            if (request.steps().equals(Set.of(MaintenanceStepName.END_TRANSACTIONS))) {
+                // Operators ask for this on a restored table. A mark would take the bucket from the live one.
+                ownership.requireNoOtherOwner();
+            } else {
+                ownership.require(environment.random());
+                ownedBucket = true;
+            }
             return true;
         } catch (RuntimeException e) {
             ownedBucket = false;

@@ -62,12 +62,21 @@ public final class BucketOwnership {
         }
     }
 
+    /** Works like {@link #require}, but accepts a bucket without a mark, and leaves it so. Only reads. */
+    public void requireNoOtherOwner() {
+        Optional<BucketMark> other = otherMark();
+        if (other.isPresent()) {
+            throw refusal(other);
+        }
+    }
+
     /** Describes the table that the bucket names, if that is not this one. Only reads. */
     public Optional<String> otherOwner() {
-        return items.tableName()
-                .flatMap(name -> readMark())
-                .filter(mark -> !namesThisTable(mark))
-                .map(this::describe);
+        return otherMark().map(this::describe);
+    }
+
+    private Optional<BucketMark> otherMark() {
+        return items.tableName().flatMap(name -> readMark()).filter(mark -> !namesThisTable(mark));
     }
 
     /** Returns whether the bucket has the mark of another table, or no mark and only unknown objects. Only reads. */

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SweepItem;
+import io.tidemark.layout.TableIdItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.migration.Migration;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -60,6 +64,8 @@ final class BucketOwnershipTest {
 
     private static final Duration DAY = Duration.ofDays(1);
     private static final MaintenanceRequest DUE = MaintenanceRequest.due(Duration.ofMinutes(5));
+    private static final MaintenanceRequest END_TRANSACTIONS =
+            new MaintenanceRequest(DUE.budget(), Set.of(MaintenanceStepName.END_TRANSACTIONS), Set.of());
     private static final long[] LARGE = LongStream.range(0, 500).toArray();
 
     private final SweepEnvironment env = new SweepEnvironment(1);
@@ -137,6 +143,14 @@ final class BucketOwnershipTest {
     void otherTableTakesWritesAndEndsTransactions() {
         writeAndMaintain(1);
         Tidemark other = open(restored());
+        beginTransaction(other);
+
+        assertRefused(other, "the table live");
+
+        assertTransactionHasEnded(other);
+    }
+
+    private void beginTransaction(Tidemark other) {
         TopicPartition orders = new TopicPartition(topic.name(), 0);
         ProducerEpoch producer = TestEnvironment.value(
                 other.initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
@@ -146,12 +160,71 @@ final class BucketOwnershipTest {
                 Optional.of(new ProducerIdAndSequence(producer.producerId(), producer.epoch(), 0)),
                 true);
         other.produce(new ProduceRequest(Optional.of("t"), List.of(new PartitionBatch(orders, batch))));
+    }
 
-        assertRefused(other, "the table live");
-
+    private void assertTransactionHasEnded(Tidemark other) {
+        TopicPartition orders = new TopicPartition(topic.name(), 0);
         assertThat(TestEnvironment.value(TestEnvironment.list(other, orders, -1, IsolationLevel.READ_COMMITTED))
                         .offset())
                 .contains(LARGE.length + 2L);
+    }
+
+    /** Releases before 0.9.0 mark no bucket. */
+    @Test
+    void runThatOnlyEndsTransactionsMarksNoBucket() {
+        env.append(topic, 0, LARGE);
+        ItemStore restored = restored();
+        Tidemark temporary = open(restored);
+        beginTransaction(temporary);
+        env.passes(DAY);
+
+        assertThat(temporary.maintain(END_TRANSACTIONS).failed()).isEmpty();
+
+        assertTransactionHasEnded(temporary);
+        assertThat(bucket.list(BucketMark.KEY_PREFIX, "", 1)).isEmpty();
+        assertThat(TableIdItem.read(restored)).isEmpty();
+        assertThat(open(live).maintain(DUE).failed()).isEmpty();
+        assertThat(temporary.maintain(END_TRANSACTIONS).failed())
+                .singleElement()
+                .satisfies(failure -> assertThat(failure.reason()).contains("belongs to the table live"));
+    }
+
+    @Test
+    void helperOfAnotherTableVisitsNothing() {
+        writeAndMaintain(1);
+        env.append(topic, 0, LARGE);
+        env.passes(DAY.plusHours(1));
+
+        assertHelperOnlyReads(restored(), "belongs to the table live");
+    }
+
+    @Test
+    void helperVisitsNothingDuringACopy() {
+        env.append(topic, 0, LARGE);
+        env.passes(DAY.plusHours(1));
+        live.put(UnfinishedCopy.KEY, new UnfinishedCopy("", 1, UnfinishedCopy.Phase.TOPICS, 1).encode(), List.of());
+
+        assertHelperOnlyReads(live, UnfinishedCopy.MESSAGE);
+    }
+
+    /** The live table must have due work, which a helper does when nothing forbids it. */
+    private void assertHelperOnlyReads(ItemStore table, String reason) {
+        FaultInjector calls = new FaultInjector();
+        Instant deadline = env.now().plus(DUE.budget());
+
+        MaintenanceReport report = new MaintenanceRunner(
+                        new InterceptedObjectStore(bucket, calls),
+                        new InterceptedItemStore(table, calls),
+                        env.environment())
+                .help(deadline);
+
+        assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
+        assertThat(report.toString()).contains(reason);
+        live.delete(UnfinishedCopy.KEY, List.of());
+        assertThat(new MaintenanceRunner(env.objects(), live, env.environment())
+                        .help(deadline)
+                        .done())
+                .containsKey(MaintenanceStepName.MERGE);
     }
 
     @ParameterizedTest
