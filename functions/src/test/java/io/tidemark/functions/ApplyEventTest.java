@@ -25,6 +25,7 @@ import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,8 @@ final class ApplyEventTest {
     private static final String F = "arn:aws:lambda:eu-central-1:111122223333:function:f";
     private static final String ORDERS =
             "'orders':{'partitions':2,'configs':{'retention.ms':-1},'subscriptions':{'s':{@,'tries':7}},'queues':{'q':{@,'concurrency':3}}}";
+
+    private static final String HIDDEN = ": not declared, and stays: anything that you may not see";
 
     private TestEnvironment log = new TestEnvironment(1);
 
@@ -291,12 +294,12 @@ final class ApplyEventTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/groups/.*, 10000", ".*:alter, 10000", "/queues, ''", "/groups/.*|/queues, ''"})
-    void denialWarnsAndOnlyAQueueThatIsKnownAsTheFirstGetsItsWait(String denied, String waitMs) {
+    @CsvSource({"/groups/.*, 10000, 0", ".*:alter, 10000, 0", "/queues, '', 1", "/groups/.*|/queues, '', 1"})
+    void denialWarnsAndOnlyAQueueThatIsKnownAsTheFirstGetsItsWait(String denied, String waitMs, int leftovers) {
         apply("'t':{}");
         ApplyPlan plan = planOfNewQueue(denied, 403);
 
-        assertThat(plan.leftovers(Runnable::run)).allMatch(line -> line.endsWith("may not see"));
+        assertThat(plan.leftovers(Runnable::run)).isEqualTo(Collections.nCopies(leftovers, "topics.t" + HIDDEN));
         plan.run(line -> {});
 
         assertThat(plan.warnings())
@@ -304,6 +307,14 @@ final class ApplyEventTest {
                 .asString()
                 .startsWith("topics.t.queues.q: it may also deliver aborted");
         assertThat(String.join(",", isolationAndWait())).isEqualTo(waitMs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({".*/subscriptions, topics.t", "/queues, topics.t", "/groups/.*, topics.t.queues.q"})
+    void deniedSearchForLeftoversNamesItsEntry(String denied, String entry) {
+        apply("'t':{'queues':{'q':{'start':'latest'}}}");
+
+        assertThat(planOfNewQueue(denied, 403).leftovers(Runnable::run)).containsExactly(entry + HIDDEN);
     }
 
     @Test

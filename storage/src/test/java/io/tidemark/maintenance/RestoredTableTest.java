@@ -3,6 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
@@ -108,6 +109,25 @@ final class RestoredTableTest {
         assertThat(log.swept().objectsDeleted()).isZero();
         log.passes(Duration.ofMillis(1));
         assertThat(log.swept().objectsDeleted()).isEqualTo(2);
+    }
+
+    /** The topic is not compacted any more, so only the head says that the replaced segment has removed values. */
+    @Test
+    void segmentThatACompactionHasReplacedGetsOnlyItsDayAlsoAfterAChangeOfThePolicy() {
+        log.append("k=secret@1", "k=v@2");
+        log.merge();
+        List<String> replaced = log.keys(LogSegment.KEY_PREFIX);
+        log.setPolicy("compact");
+        log.maintain();
+        log.setPolicy("delete");
+        assertThat(log.offsets().cleaned()).isEqualTo(2);
+        log.passes(DAY);
+
+        log.noteOrphans();
+        assertThat(log.keys(LogSegment.KEY_PREFIX)).hasSize(2).containsAll(replaced);
+        log.swept();
+
+        assertThat(log.keys(LogSegment.KEY_PREFIX)).hasSize(1).doesNotContainAnyElementsOf(replaced);
     }
 
     private void join() {

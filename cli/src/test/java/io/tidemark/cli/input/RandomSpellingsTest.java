@@ -14,6 +14,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -21,8 +22,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -97,8 +100,11 @@ class RandomSpellingsTest {
                     "#0 {main}"),
             List.of("Wednesday, October 21, 2015", "took 00:00:05", "1445412480 bytes"));
 
-    /** The continuations that could also begin a record. */
-    private static final List<String> LIKE_RECORDS = List.of("1445412480 bytes", "since 2015-10-21");
+    /** The continuations that could also begin a record, with the time that such a record has in a zone. */
+    private static final Map<String, Function<ZoneId, Instant>> LIKE_RECORDS = Map.of(
+            "1445412480 bytes", zone -> Instant.ofEpochSecond(1_445_412_480),
+            "since 2015-10-21",
+                    zone -> LocalDate.of(2015, 10, 21).atStartOfDay(zone).toInstant());
 
     private static final List<String> BANNERS = List.of(
             "",
@@ -162,8 +168,7 @@ class RandomSpellingsTest {
             refused++;
             return;
         }
-        if (!file.isOrdinary
-                && loaded.times().stream().allMatch(time -> time.toString().startsWith("2015-10-2"))) {
+        if (!file.isOrdinary && !loaded.times().equals(file.times)) {
             assertSecondReadingIsReported(file, loaded);
             return;
         }
@@ -182,9 +187,10 @@ class RandomSpellingsTest {
                 .filter(note -> note.matches("lines .*, joined to the .*"))
                 .map(note -> Integer.valueOf(note.replaceAll(".*: ", "")))
                 .toList();
+        assertThat(loaded.times()).as("%s", file).isNotEmpty().isIn(file.otherReadings());
         assertThat(loaded.values())
                 .as("%s", file)
-                .allMatch(value -> value.lines().anyMatch(LIKE_RECORDS::contains));
+                .allMatch(value -> value.lines().anyMatch(LIKE_RECORDS::containsKey));
         assertThat(joined.stream().reduce(Integer::sum))
                 .as("%s", file)
                 .contains(lines.size() - loaded.records().size());
@@ -196,6 +202,7 @@ class RandomSpellingsTest {
         private final List<String> arguments = new ArrayList<>();
         private final List<Instant> times = new ArrayList<>();
         private final ZoneId machineZone;
+        private final ZoneId zoneOfBareTimes;
         private final String text;
         private final byte[] bytes;
         private String name = "sample";
@@ -213,6 +220,7 @@ class RandomSpellingsTest {
             if (zonePattern.isEmpty() || (zonePattern.contains("z") && random.nextBoolean())) {
                 arguments.add("--zone=" + zone);
             }
+            this.zoneOfBareTimes = arguments.isEmpty() ? machineZone : zone;
             chooseTimes(zone, clock.contains("S") ? ChronoUnit.MILLIS : ChronoUnit.SECONDS);
             arguments.add("--year=" + times.get(0).atZone(zone).getYear());
             List<String> written = times.stream()
@@ -225,6 +233,16 @@ class RandomSpellingsTest {
             };
             this.text = random.nextInt(4) == 0 ? lines.replace("\n", "\r\n") : lines;
             this.bytes = pack(encode(text));
+        }
+
+        /** Returns the times that the file has if the continuations of one kind are its records. */
+        List<List<Instant>> otherReadings() {
+            return LIKE_RECORDS.entrySet().stream()
+                    .map(kind -> text.lines()
+                            .filter(kind.getKey()::equals)
+                            .map(line -> kind.getValue().apply(zoneOfBareTimes))
+                            .toList())
+                    .toList();
         }
 
         /** Some files cross the night in which the clocks go back. */
