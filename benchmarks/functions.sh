@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Prints what the requests of the functions cost, as a table. It runs function.zip under AWS's runtime client, as after a
-# restore, with stores behind TLS. The single figures go to standard error. Needs Linux, moto, a quiet machine, and no AWS account.
+# restore, with stores behind TLS. The single figures go to standard error. Needs Linux with taskset, moto, a quiet machine, and no AWS account.
 #
 # usage: benchmarks/functions.sh [ROUNDS [ZIP…]]     default: 3. Each ZIP is another package, which runs in turns with ours.
 #
 #   FUNCTION_JAVA_HOME  the Java of the functions. The default is JAVA_HOME; Lambda's is Java 21.
 #   FUNCTION_OPTIONS    more options for their JVM, such as a profiler
-#   PARTS               a pattern for some of: write, lookup, key, wake, deliver, read, maintenance
+#   PARTS               a pattern for some of: write, lookup, key, wake, deliver, read, search, codecs, maintenance
 set -euo pipefail
 rounds=${1:-3}
 if [[ ! $rounds =~ ^[1-9][0-9]*$ ]]; then

@@ -37,13 +37,26 @@ public final class FunctionBenchmark {
     private static final int BATCHES_OF_MB = 10;
 
     private static final int LARGE_MB = 16;
+
+    /** The values of a split of the largest size, which has 64 MiB of stored bytes. */
+    private static final int SPLIT_MB = 60;
+
+    private static final int SMALL_SPLIT_MB = 8;
     private static final int READS = 3;
     private static final int SMALL_REQUESTS = 30;
     private static final String FILTER = "{\"filters\":[{\"value\":{\"city\":[\"" + RARE_CITY + "\"]}}]}";
 
+    private static final String SEARCH = "{\"search\":\"" + RARE_CITY + "\"}";
+    private static final String CASELESS = "{\"ignore_case\":true,\"search\":\"" + RARE_CITY + "\"}";
+    private static final String NUMBERS = "{\"filters\":[{\"value\":{\"id\":[{\"numeric\":[\"<\",1]}]}}]}";
+
+    /** The commands send this for {@code --where 'id<1'}. */
+    private static final String COMPARED = NUMBERS.replace("numeric", "compare");
+
     private final SampleDeployment sample;
     private final FunctionCosts costs = new FunctionCosts();
-    private final Set<Integer> mergedSizes = new HashSet<>();
+    private final FunctionCosts pacedCosts = new FunctionCosts();
+    private final Set<String> mergedTopics = new HashSet<>();
     private int topics;
 
     /** What one restored process does. */
@@ -81,7 +94,8 @@ public final class FunctionBenchmark {
                     }
                 }
             }
-            System.out.print(benchmark.costs.table(files));
+            System.out.print(benchmark.costs.isEmpty() ? "" : benchmark.costs.table(files) + "\n");
+            System.out.print(benchmark.pacedCosts.isEmpty() ? "" : benchmark.pacedCosts.pacedTable());
         }
     }
 
@@ -93,6 +107,8 @@ public final class FunctionBenchmark {
                 new Part("wake", "wake", Run::wake),
                 new Part("deliver", "deliver", Run::deliver),
                 new Part("read", "fetch", Run::read),
+                new Part("search", "fetch", Run::search),
+                new Part("codecs", "fetch", Run::searchEachCodec),
                 new Part("maintenance", "maintenance", Run::maintain));
     }
 
@@ -103,11 +119,21 @@ public final class FunctionBenchmark {
     /** Returns the path of a topic that is merged, and has a key index. */
     private String merged(int megabytes) {
         String name = "merged" + megabytes;
-        if (mergedSizes.add(megabytes)) {
+        if (mergedTopics.add(name)) {
             sample.fill(name, megabytes * BATCHES_OF_MB, batch -> BATCH_RECORDS);
             sample.configure(name, "tidemark.key.index", "true");
             assertThat(sample.maintain(name).done())
                     .containsKeys(MaintenanceStepName.MERGE, MaintenanceStepName.INDEX_KEYS);
+        }
+        return TOPICS + name;
+    }
+
+    /** Returns the path of a topic that is merged, and has no key index. */
+    private String merged(int megabytes, String codec) {
+        String name = codec + megabytes;
+        if (mergedTopics.add(name)) {
+            sample.fill(name, codec, megabytes * BATCHES_OF_MB, batch -> BATCH_RECORDS);
+            assertThat(sample.maintain(name).done()).containsKey(MaintenanceStepName.MERGE);
         }
         return TOPICS + name;
     }
@@ -172,16 +198,55 @@ public final class FunctionBenchmark {
             String small = merged(1);
             int all = LARGE_MB * BATCHES_OF_MB * BATCH_RECORDS;
             measure("first filtered search of 1 MB", 1, () -> readAll(small, FILTER, JSON, 1));
-            readLarge("search", "{\"search\":\"" + RARE_CITY + "\"}", JSON, 1);
-            readLarge("search in any letter case", "{\"ignore_case\":true,\"search\":\"" + RARE_CITY + "\"}", JSON, 1);
+            readLarge("search", SEARCH, JSON, 1);
+            readLarge("search in any letter case", CASELESS, JSON, 1);
             readLarge("filter with a rare value", FILTER, JSON, 1);
-            readLarge(
-                    "filter with a range of numbers",
-                    "{\"filters\":[{\"value\":{\"id\":[{\"numeric\":[\"<\",1]}]}}]}",
-                    JSON,
-                    1);
+            readLarge("filter with a range of numbers", NUMBERS, JSON, 1);
             readLarge("range read, binary", "{}", "application/octet-stream", all);
             readLarge("range read, JSON", "{}", JSON, all);
+        }
+
+        void search() {
+            String topic = merged(SPLIT_MB, "uncompressed");
+            String small = merged(SMALL_SPLIT_MB, "uncompressed");
+            function.keepToOneCore();
+            paceSplit("search of a large split", topic, SPLIT_MB, SEARCH);
+            paceSplit("search of a small split", small, SMALL_SPLIT_MB, SEARCH);
+            pace("search from the first page", SPLIT_MB, () -> readAll(topic, SEARCH, JSON, 1));
+            JsonNode histogram = get(topic + "/histogram?buckets=1&search=" + RARE_CITY, JSON);
+            pace("searching histogram", SPLIT_MB, () -> expect(histogram, "\"at_least\":1,\"at_most\":1}"));
+            paceSplit("search in any letter case", topic, SPLIT_MB, CASELESS);
+            paceSplit("filter with a rare value", topic, SPLIT_MB, FILTER);
+            paceSplit("filter with a range of numbers", topic, SPLIT_MB, NUMBERS);
+            paceSplit("`compare` with a number", topic, SPLIT_MB, COMPARED);
+        }
+
+        void searchEachCodec() {
+            List<String> codecs = List.of("lz4", "snappy", "zstd", "gzip");
+            codecs.forEach(codec -> merged(LARGE_MB, codec));
+            function.keepToOneCore();
+            codecs.forEach(codec -> paceSplit("search with " + codec, merged(LARGE_MB, codec), LARGE_MB, SEARCH));
+        }
+
+        /** Another process reads the only match. To the function, the token of the rest is like a split. */
+        private void paceSplit(String row, String topic, int megabytes, String query) {
+            ObjectNode parameters = (ObjectNode) StrictJsonMapper.read(query);
+            String first = sample.send(
+                    "POST",
+                    topic + "/records:read",
+                    parameters.deepCopy().put("limit", 1).toString());
+            parameters.set("page_token", StrictJsonMapper.read(first).required("next_page_token"));
+            pace(row, megabytes, () -> readAll(topic, parameters.toString(), JSON, 0));
+        }
+
+        /** The first read waits for the emulator, and does not count. */
+        private void pace(String row, int megabytes, Runnable read) {
+            sample.runPaced(() -> {
+                read.run();
+                for (int i = 0; i < READS; i++) {
+                    measure(pacedCosts, row + ", a MB", megabytes, read);
+                }
+            });
         }
 
         void maintain() {
@@ -256,20 +321,27 @@ public final class FunctionBenchmark {
         }
 
         private void measure(String row, int units, Runnable work) {
+            measure(costs, row, units, work);
+        }
+
+        private void measure(FunctionCosts table, String row, int units, Runnable work) {
             try {
                 int classes = function.loadedClasses().size();
                 sample.takeTraffic();
                 Map<Path, Long> before = function.cpuNanos();
+                long startNanos = System.nanoTime();
                 work.run();
+                long elapsedNanos = System.nanoTime() - startNanos;
                 long nanos = function.cpuNanos().entrySet().stream()
                         .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
                         .sum();
-                costs.add(
+                table.add(
                         row,
                         packageIndex,
                         FunctionCosts.Cost.of(
                                 units,
                                 nanos,
+                                elapsedNanos,
                                 function.loadedClasses().size() - classes,
                                 sample.takeTraffic(),
                                 SampleDeployment.memoryMb(handler)));

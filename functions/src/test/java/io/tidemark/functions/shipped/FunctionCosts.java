@@ -9,32 +9,35 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /** The measurements of {@link FunctionBenchmark}, and their table. */
 final class FunctionCosts {
     private static final double MB_OF_ONE_CORE = 1769;
 
-    /** Lambda's network has 625 Mbit/s. */
-    private static final double BYTES_PER_MS = 625_000 / 8.0;
-
     private final Map<String, Map<Integer, List<Cost>>> rows = new LinkedHashMap<>();
 
     /**
-     * The cost of one request or MB. Classes and handshakes are those of the whole measurement.
+     * The cost of one request or MB. Classes, handshakes and GETs are those of the whole measurement.
      *
      * @param durationMs what follows for Lambda if computing, waiting and transfers never overlap
+     * @param elapsedMs the time that has passed. It means something only if the stores were paced.
      */
-    record Cost(double cpuMs, int classes, int handshakes, double waits, double durationMs) {
-        static Cost of(double units, long cpuNanos, int classes, TlsFront.Traffic traffic, int memoryMb) {
+    record Cost(
+            double cpuMs, int classes, int handshakes, double waits, double durationMs, double elapsedMs, int gets) {
+        static Cost of(
+                double units, long cpuNanos, long elapsedNanos, int classes, TlsFront.Traffic traffic, int memoryMb) {
             double cpuMs = cpuNanos / 1e6;
             double durationMs =
-                    cpuMs * MB_OF_ONE_CORE / memoryMb + traffic.waits().ms() + traffic.bytes() / BYTES_PER_MS;
+                    cpuMs * MB_OF_ONE_CORE / memoryMb + traffic.waits().ms() + traffic.bytes() / TlsFront.BYTES_PER_MS;
             return new Cost(
                     cpuMs / units,
                     classes,
                     traffic.handshakes(),
                     traffic.waits().count() / units,
-                    durationMs / units);
+                    durationMs / units,
+                    elapsedNanos / 1e6 / units,
+                    traffic.gets());
         }
     }
 
@@ -73,6 +76,28 @@ final class FunctionCosts {
             table.append('\n');
         });
         return table.toString();
+    }
+
+    /** Returns Markdown with the measured time, the CPU time and the GETs of each package, in the order of the packages. */
+    String pacedTable() {
+        StringBuilder table = new StringBuilder("| what | ms, measured | CPU ms | GETs |\n|---|---|---|---|\n");
+        rows.forEach((row, byPackage) -> table.append("| %s | %s | %s | %s |\n"
+                .formatted(
+                        row,
+                        medians(byPackage, "%.1f", Cost::elapsedMs),
+                        medians(byPackage, "%.1f", Cost::cpuMs),
+                        medians(byPackage, "%.0f", Cost::gets))));
+        return table.toString();
+    }
+
+    boolean isEmpty() {
+        return rows.isEmpty();
+    }
+
+    private static String medians(Map<Integer, List<Cost>> byPackage, String format, ToDoubleFunction<Cost> figure) {
+        return byPackage.values().stream()
+                .map(costs -> String.format(Locale.ROOT, format, median(costs, figure)))
+                .collect(Collectors.joining(" against "));
     }
 
     private static double median(List<Cost> costs, ToDoubleFunction<Cost> figure) {

@@ -132,6 +132,23 @@ final class PackagedFunction implements AutoCloseable {
         return nanos;
     }
 
+    /** Gives the function one core, as Lambda does with 1,769 MB. Needs Linux. */
+    void keepToOneCore() {
+        try {
+            String allowed = Files.readString(Path.of("/proc/" + process.pid() + "/status"));
+            String core = allowed.replaceFirst("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");
+            Process taskset = new ProcessBuilder("taskset", "-a", "-p", "-c", core, Long.toString(process.pid()))
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(taskset.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (taskset.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException("taskset has failed: " + output);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     int restores() {
         return api.restores();
     }

@@ -93,8 +93,13 @@ final class SampleDeployment implements AutoCloseable {
 
     /** Creates a topic with one partition. Each key has two orders in a row. */
     Topic fill(String name, int batches, IntUnaryOperator recordsOfBatch) {
-        Topic topic = HttpErrorConverter.valueOf(
-                earlier.topics().create(new NewTopic(name, Optional.of(1), Map.of("retention.ms", "-1"))));
+        return fill(name, "producer", batches, recordsOfBatch);
+    }
+
+    /** @param codec the topic's {@code compression.type} */
+    Topic fill(String name, String codec, int batches, IntUnaryOperator recordsOfBatch) {
+        Topic topic = HttpErrorConverter.valueOf(earlier.topics()
+                .create(new NewTopic(name, Optional.of(1), Map.of("retention.ms", "-1", "compression.type", codec))));
         int next = 0;
         for (int batch = 0; batch < batches; batch++) {
             List<ProduceRecordsRequest.RecordWithPartition> records = IntStream.range(
@@ -230,6 +235,11 @@ final class SampleDeployment implements AutoCloseable {
                 .as(() -> event.path("rawPath") + response.body())
                 .isLessThan(300);
         return json;
+    }
+
+    /** See {@link TlsFront#runPaced}. */
+    void runPaced(Runnable reads) {
+        front.runPaced(reads);
     }
 
     TlsFront.Traffic takeTraffic() {

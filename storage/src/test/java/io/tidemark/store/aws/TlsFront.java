@@ -4,12 +4,14 @@ import io.tidemark.concurrent.DaemonThreadFactory;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Puts TLS and lasting connections before an emulator of AWS, and counts what its clients do. It answers calls of Lambda
@@ -32,6 +35,12 @@ public final class TlsFront implements AutoCloseable {
 
     private static final int OTHER_MS = 30;
 
+    /** Lambda's network has 625 Mbit/s. */
+    public static final double BYTES_PER_MS = 625_000 / 8.0;
+
+    /** The connections take turns on the network with pieces of this size. */
+    private static final int PIECE_BYTES = 64 << 10;
+
     private final URI emulator;
     private final boolean hasLatency;
     private final ServerSocket server;
@@ -40,6 +49,10 @@ public final class TlsFront implements AutoCloseable {
     private final AtomicInteger handshakes = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicReference<Waits> waits = new AtomicReference<>(Waits.NONE);
+    private final AtomicInteger gets = new AtomicInteger();
+    private final Map<String, byte[]> replayed = new ConcurrentHashMap<>();
+    private final AtomicLong networkFreeNanos = new AtomicLong(System.nanoTime());
+    private volatile boolean isPaced;
 
     /** The longest chain of requests in which each began after the reply to the one before, and its assumed time. */
     public record Waits(int count, int ms) {
@@ -47,7 +60,7 @@ public final class TlsFront implements AutoCloseable {
     }
 
     /** What the clients have done. The bytes count in both directions. */
-    public record Traffic(int handshakes, Waits waits, long bytes) {}
+    public record Traffic(int handshakes, Waits waits, long bytes, int gets) {}
 
     public TlsFront(URI emulator, boolean hasLatency) {
         this.hasLatency = hasLatency;
@@ -66,7 +79,21 @@ public final class TlsFront implements AutoCloseable {
 
     /** Returns the traffic since the last call. */
     public Traffic takeTraffic() {
-        return new Traffic(handshakes.getAndSet(0), waits.getAndSet(Waits.NONE), bytes.getAndSet(0));
+        return new Traffic(handshakes.getAndSet(0), waits.getAndSet(Waits.NONE), bytes.getAndSet(0), gets.getAndSet(0));
+    }
+
+    /**
+     * Runs reads of data that does not change, with the timing of AWS. All replies share Lambda's network. The emulator
+     * is much slower than S3, so it answers each request only once, and later ones get a copy.
+     */
+    public void runPaced(Runnable reads) {
+        isPaced = true;
+        try {
+            reads.run();
+        } finally {
+            isPaced = false;
+            replayed.clear();
+        }
     }
 
     public void closeConnections() throws IOException {
@@ -86,6 +113,7 @@ public final class TlsFront implements AutoCloseable {
         try {
             while (true) {
                 Socket client = server.accept();
+                client.setTcpNoDelay(true);
                 open.add(client);
                 handshakes.incrementAndGet();
                 threads.execute(() -> serve(client));
@@ -100,7 +128,7 @@ public final class TlsFront implements AutoCloseable {
 
             InputStream in = new BufferedInputStream(secure.getInputStream());
             while (true) {
-                secure.getOutputStream().write(answer(ProxiedHttpRequest.read(in)));
+                send(answer(ProxiedHttpRequest.read(in)), secure.getOutputStream());
             }
         } catch (IOException expected) {
             // Each connection ends like this.
@@ -111,14 +139,48 @@ public final class TlsFront implements AutoCloseable {
         }
     }
 
+    private void send(byte[] reply, OutputStream out) throws IOException {
+        if (!isPaced) {
+            out.write(reply);
+            return;
+        }
+        long readyNanos = System.nanoTime();
+        for (int from = 0; from < reply.length; from += PIECE_BYTES) {
+            int length = Math.min(PIECE_BYTES, reply.length - from);
+            long dueNanos = networkFreeNanos.updateAndGet(
+                    free -> Math.max(free, readyNanos) + (long) (1e6 * length / BYTES_PER_MS));
+            while (System.nanoTime() < dueNanos) {
+                LockSupport.parkNanos(dueNanos - System.nanoTime());
+            }
+            out.write(reply, from, length);
+        }
+    }
+
     private byte[] answer(ProxiedHttpRequest request) throws IOException, InterruptedException {
         int latencyMs = request.isDynamo() ? TABLE_MS : OTHER_MS;
         Waits before = Objects.requireNonNull(waits.get());
         Thread.sleep(hasLatency ? latencyMs : 0);
-        byte[] reply = request.head().startsWith("POST /2015-03-31/") ? INVOKED : forward(request);
+        byte[] reply = request.head().startsWith("POST /2015-03-31/") ? INVOKED : replyTo(request);
+        gets.addAndGet(request.operation().equals("GetObject") ? 1 : 0);
         bytes.addAndGet((long) request.body().size() + reply.length);
         Waits own = new Waits(before.count() + 1, before.ms() + latencyMs);
         waits.updateAndGet(longest -> longest.ms() > own.ms() ? longest : own);
+        return reply;
+    }
+
+    private byte[] replyTo(ProxiedHttpRequest request) throws IOException {
+        if (!isPaced) {
+            return forward(request);
+        }
+        String key = request.head().lines().findFirst()
+                + request.operation()
+                + request.header("range")
+                + request.body().utf8();
+        byte[] reply = replayed.get(key);
+        if (reply == null) {
+            reply = forward(request);
+            replayed.put(key, reply);
+        }
         return reply;
     }
 
