@@ -7,6 +7,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment.Sleeper;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayDeque;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -28,12 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads in one round trip what a reader will ask for piece by piece. This only saves waits: {@link #getAll} gives the
- * same bytes without it, as it does on a local disk, without spare memory, and after a failure. Thread-safe.
+ * Downloads in one round trip what a reader will ask for piece by piece, or while the reader works. This only saves waits:
+ * {@link #getAll} gives the same bytes without it, as it does on a local disk, without spare memory, and after a failure.
+ * Thread-safe.
  */
 public final class EarlyDownloads implements AutoCloseable {
     /** The most bytes of one round trip, as {@link #memoryFor} counts them. */
     public static final int MAX_BYTES = 16 << 20;
+
+    /** The size of a GET that runs while the reader works. It takes longer than a small one, but costs the same. */
+    public static final int LARGE_GET_BYTES = 4 << 20;
 
     /** Each request needs a thread and buffers. So a smaller range counts as this size, which also limits the threads. */
     private static final int MIN_RANGE_BYTES = 32 << 10;
@@ -48,7 +54,10 @@ public final class EarlyDownloads implements AutoCloseable {
 
     private final ObjectStore objects;
     private final Optional<SharedWindows> windows;
+    private final Sleeper sleeper;
     private final Map<ObjectRange, Get> held = new ConcurrentHashMap<>();
+    private final AtomicLong undroppedBytes = new AtomicLong();
+    private final AtomicLong startedBytes = new AtomicLong();
     private final AtomicLong heldBytes = new AtomicLong();
     private volatile boolean isOn;
 
@@ -58,6 +67,9 @@ public final class EarlyDownloads implements AutoCloseable {
         private final AtomicInteger dropped = new AtomicInteger();
         private int length;
         private Optional<Bytes> content = Optional.empty();
+
+        /** Set if the request is made in the background. Then the content is there only once this has succeeded. */
+        private Optional<BackgroundTask> task = Optional.empty();
 
         ObjectRange range() {
             return new ObjectRange(parts.get(0).key(), parts.get(0).position(), length);
@@ -73,10 +85,11 @@ public final class EarlyDownloads implements AutoCloseable {
     }
 
     public EarlyDownloads(ObjectStore objects) {
-        this(objects, Optional.empty());
+        this(objects, Optional.empty(), unused -> {});
     }
 
-    EarlyDownloads(ObjectStore objects, Optional<SharedWindows> windows) {
+    EarlyDownloads(ObjectStore objects, Optional<SharedWindows> windows, Sleeper sleeper) {
+        this.sleeper = sleeper;
         this.objects = objects;
         this.windows = windows;
         this.isOn = !objects.isLocal();
@@ -97,15 +110,65 @@ public final class EarlyDownloads implements AutoCloseable {
      * the early downloads, because the reader may never need the range that has caused it.
      */
     public void tryDownload(List<ObjectRange> ranges) {
+        succeeds(() -> download(ranges));
+    }
+
+    private boolean succeeds(Runnable download) {
         try {
-            download(ranges);
+            download.run();
+            return true;
         } catch (StoreUnavailableException | CorruptBatchException | UnreadableItemException e) {
             LOG.debug("cannot download ahead, reason={}", e.getMessage());
             isOn = false;
+            return false;
         }
     }
 
     private void download(List<ObjectRange> ranges) {
+        List<ObjectRange> fitting = reserve(ranges);
+        try {
+            request(fitting).forEach(this::hold);
+        } catch (RuntimeException e) {
+            release(memoryForAll(fitting));
+            throw e;
+        }
+    }
+
+    /**
+     * Works like {@link #tryDownload}, but returns at once. The ranges come in portions. The first ones are small, so that
+     * the reader can begin soon. Several threads may call this for different ranges.
+     *
+     * @param ranges the most urgent first
+     * @param sharing among how many partitions the ranges alternate
+     */
+    public void start(List<ObjectRange> ranges, int sharing, Executor executor) {
+        List<ObjectRange> fitting = reserve(ranges);
+        long leftBytes = memoryForAll(fitting);
+        startedBytes.addAndGet(leftBytes * sharing);
+        for (int from = 0, end = 0; from < fitting.size(); from = end) {
+            long fullBytes = sharing * Math.min(LARGE_GET_BYTES, Math.max(LARGE_GET_BYTES / 4, sizeBytes() / sharing));
+            // A small rest joins the last portion, and so needs no GET of its own.
+            long restBytes = leftBytes - fullBytes < fullBytes / 4 ? 0 : leftBytes - fullBytes;
+            while (leftBytes > restBytes) {
+                leftBytes -= memoryFor(fitting.get(end++).length());
+            }
+            List<Get> gets = join(fitting.subList(from, end), LARGE_GET_BYTES + LARGE_GET_BYTES / 4);
+            BackgroundTask task = new BackgroundTask(() -> succeeds(() -> fill(gets)), sleeper);
+            for (Get get : gets) {
+                get.task = Optional.of(task);
+                get.parts.forEach(part -> hold(part, get));
+            }
+            task.start(executor);
+        }
+    }
+
+    /** Returns a number that grows as {@link #start} goes on: once for {@link #MAX_BYTES}, and faster with more partitions. */
+    public long rounds() {
+        return startedBytes.get() / MAX_BYTES;
+    }
+
+    /** Takes the memory for as many of the first missing ranges as there is room for, and returns these. */
+    private List<ObjectRange> reserve(List<ObjectRange> ranges) {
         List<ObjectRange> fitting = new ArrayList<>();
         long left = roomBytes();
         for (ObjectRange range : lacking(ranges)) {
@@ -116,15 +179,15 @@ public final class EarlyDownloads implements AutoCloseable {
         }
         long bytes = memoryForAll(fitting);
         if (fitting.isEmpty() || !WorkMemory.PROCESS.tryTakeSpare(bytes)) {
-            return;
+            return List.of();
         }
         heldBytes.addAndGet(bytes);
-        try {
-            held.putAll(request(fitting));
-        } catch (RuntimeException e) {
-            release(bytes);
-            throw e;
-        }
+        return fitting;
+    }
+
+    private void hold(ObjectRange range, Get get) {
+        held.put(range, get);
+        undroppedBytes.addAndGet(range.length());
     }
 
     /** Returns the same elements, for a reader that needs them all. It downloads the ranges of the next ones together. */
@@ -172,8 +235,14 @@ public final class EarlyDownloads implements AutoCloseable {
                 : BatchByteRange.inObjects(BatchByteRange.of(partition, segment));
     }
 
+    /** Returns whether the range is downloaded, or on its way. */
     public boolean has(ObjectRange range) {
         return held.containsKey(range);
+    }
+
+    public boolean isOnItsWay(ObjectRange range) {
+        Get get = held.get(range);
+        return get != null && get.task.isPresent() && !get.task.get().hasEnded();
     }
 
     /** Returns whether a read of these ranges would send a request. */
@@ -190,11 +259,17 @@ public final class EarlyDownloads implements AutoCloseable {
 
     /** Works like {@link ObjectStore#getAll}. No other thread may drop these ranges meanwhile. */
     List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
-        Map<ObjectRange, Get> late = request(lacking(ranges));
+        Map<ObjectRange, Get> late = request(
+                ranges.stream().filter(range -> !awaitArrival(range)).distinct().toList());
         return ranges.stream()
                 .map(range -> Objects.requireNonNull((late.containsKey(range) ? late : held).get(range))
                         .contentOf(range))
                 .toList();
+    }
+
+    private boolean awaitArrival(ObjectRange range) {
+        Get get = held.get(range);
+        return get != null && (get.task.isEmpty() || get.task.get().await());
     }
 
     private List<ObjectRange> lacking(List<ObjectRange> ranges) {
@@ -205,11 +280,18 @@ public final class EarlyDownloads implements AutoCloseable {
         if (ranges.isEmpty()) {
             return Map.of();
         }
-        long fullBytes = Math.max(SMALL_GET_BYTES, memoryForAll(ranges) / CONNECTIONS);
+        List<Get> gets = join(ranges, Math.max(SMALL_GET_BYTES, memoryForAll(ranges) / CONNECTIONS));
+        fill(gets);
+        Map<ObjectRange, Get> byRange = new HashMap<>();
+        gets.forEach(get -> get.parts.forEach(part -> byRange.put(part, get)));
+        return byRange;
+    }
+
+    /** @param fullBytes a GET of this size takes no further neighbour */
+    private List<Get> join(List<ObjectRange> ranges, long fullBytes) {
         List<ObjectRange> sorted = new ArrayList<>(ranges);
         sorted.sort(Comparator.comparing(ObjectRange::key).thenComparingLong(ObjectRange::position));
         Deque<Get> gets = new ArrayDeque<>();
-        Map<ObjectRange, Get> byRange = new HashMap<>();
         for (ObjectRange range : sorted) {
             if (gets.isEmpty()
                     || gets.getLast().length >= fullBytes
@@ -219,26 +301,34 @@ public final class EarlyDownloads implements AutoCloseable {
             }
             gets.getLast().parts.add(range);
             gets.getLast().length += range.length();
-            byRange.put(range, gets.getLast());
         }
+        return List.copyOf(gets);
+    }
+
+    private void fill(List<Get> gets) {
+        Iterator<Get> next = gets.iterator();
         List<ObjectRange> joined = gets.stream().map(Get::range).toList();
         windows.map(shared -> shared.getAll(joined))
                 .orElseGet(() -> objects.getAll(joined))
-                .forEach(content -> gets.remove().content = content);
-        return byRange;
+                .forEach(content -> next.next().content = content);
     }
 
     /** Forgets a range that the reader has passed. */
     public void drop(ObjectRange range) {
         Get get = held.remove(range);
-        if (get != null && get.dropped.incrementAndGet() == get.parts.size()) {
+        if (get == null) {
+            return;
+        }
+        undroppedBytes.addAndGet(-range.length());
+        if (get.dropped.incrementAndGet() == get.parts.size()) {
+            get.task.ifPresent(BackgroundTask::stop);
             release(memoryForAll(get.parts));
         }
     }
 
     /** Returns the size of the ranges that are not dropped. */
     public long sizeBytes() {
-        return held.keySet().stream().mapToLong(ObjectRange::length).sum();
+        return undroppedBytes.get();
     }
 
     private static long memoryForAll(List<ObjectRange> ranges) {
@@ -250,9 +340,10 @@ public final class EarlyDownloads implements AutoCloseable {
         WorkMemory.PROCESS.releaseSpare(bytes);
     }
 
+    /** Waits for the downloads that are on their way. */
     @Override
     public void close() {
-        held.clear();
+        held.keySet().forEach(this::drop);
         if (heldBytes.get() > 0) {
             release(heldBytes.get());
         }

@@ -68,7 +68,7 @@ public final class ParallelTaskRunner {
         });
     }
 
-    private static void submit(Executor executor, FutureTask<?> task) {
+    static void submit(Executor executor, Runnable task) {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError e) {

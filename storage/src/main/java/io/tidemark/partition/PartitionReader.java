@@ -57,7 +57,7 @@ public final class PartitionReader {
     public <T> T downloadingEarly(
             int partitions, Sleeper sleeper, BiFunction<PartitionReader, EarlyDownloads, T> request) {
         return withWindows(partitions, sleeper, windows -> {
-            try (EarlyDownloads early = new EarlyDownloads(objects, windows)) {
+            try (EarlyDownloads early = new EarlyDownloads(objects, windows, sleeper)) {
                 return request.apply(new PartitionReader(heads, objects, new BatchLoader(objects, early)), early);
             }
         });

@@ -21,6 +21,9 @@ final class Forecast {
 
     private static final int SMALL_PAGE_RECORDS = 1_000;
 
+    /** A split bets as if it had used this much more. The bet then fills the wait for its next GET, and is less than a page. */
+    private static final int SPLIT_CREDIT_BYTES = 1 << 20;
+
     private final RangeQuery query;
     private final PageLimits limits;
     private final History before;
@@ -28,6 +31,7 @@ final class Forecast {
     private long searched;
     private long matches;
     private boolean hasNoted;
+    private boolean isSplit;
 
     /**
      * What a page tells the next one. The first two are sums of the whole read.
@@ -54,6 +58,15 @@ final class Forecast {
         this.usedBytes = before.usedBytes();
     }
 
+    /** Notes that the page's token has one cursor. If this process has not seen the read, the token is probably a split. */
+    synchronized void noteSingleCursor() {
+        isSplit = query.testsContent() && !query.follows() && before.usedBytes() == 0;
+    }
+
+    synchronized boolean isSplit() {
+        return isSplit;
+    }
+
     synchronized void noteUsed(long bytes) {
         usedBytes += bytes;
     }
@@ -71,7 +84,7 @@ final class Forecast {
         double recordsPerMatch = (before.searched() + searched + 1.0) / (before.matches() + matches + 1);
         double freeBytes = Math.max(0, limits.pageBytes() - page.bytes());
         double room = (limits.maxRecords() - page.records()) * (limits.maxRecords() > SMALL_PAGE_RECORDS ? MARGIN : 1);
-        double bytes = (double) GROWTH * usedBytes;
+        double bytes = (double) GROWTH * (usedBytes + (isSplit ? SPLIT_CREDIT_BYTES : 0));
         if (recordBytes(page) > 0) {
             // Only the first record that does not fit shows that the page is full.
             room = Math.min(room, MARGIN * freeBytes / recordBytes(page) + 1);
@@ -79,8 +92,10 @@ final class Forecast {
             bytes = query.testsContent() ? bytes : Math.max(bytes, MARGIN * freeBytes);
         }
         bytes = Math.max(bytes, LogSegment.BLOCK_SIZE_BYTES);
+        // Of all splits of a read, only one has its last match.
+        double lastMatch = isSplit ? GROWTH : LAST_MATCH;
         return new Demand(
-                (query.testsContent() ? room - 1 + LAST_MATCH : room) * recordsPerMatch, bytes, recordsPerMatch);
+                (query.testsContent() ? room - 1 + lastMatch : room) * recordsPerMatch, bytes, recordsPerMatch);
     }
 
     /** Returns how many bytes the read can afford to download in vain. */

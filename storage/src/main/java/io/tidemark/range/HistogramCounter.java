@@ -90,7 +90,7 @@ final class HistogramCounter {
     private PartitionCounter.Result count(PartitionTurn turn, Duty duty, BucketCounts buckets, int sharing) {
         return snapshots.read(
                 turn.partition(),
-                snapshot -> new PartitionCounter(query, buckets, counting, sharing, duty)
+                snapshot -> new PartitionCounter(query, buckets, counting, sharing, duty, snapshots)
                         .count(
                                 snapshot,
                                 turn.cursor().orElseGet(() -> PartitionCursor.first(snapshot, query, buckets.times())),

@@ -141,7 +141,7 @@ final class PageCollector {
                 scanner.step(hasTurn && scanner.equals(first));
             }
             // Each goes on to its first match, so that they share the cores and the wait for their time indexes.
-            while (scanners.size() > 1 && scanner.isReadyOutOfTurn() && !budget.isSpent(query)) {
+            while (scanners.size() > 1 && scanner.isReadyOutOfTurn() && !readAhead.isDue() && !budget.isSpent(query)) {
                 scanner.step(false);
             }
         });

@@ -3,12 +3,16 @@ package io.tidemark.range;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
 
 /**
  * Counts the matches of one partition for one page of a histogram. It goes along the offsets while the budget lasts, and
@@ -30,8 +34,16 @@ final class PartitionCounter {
     private final long stepBytes;
     private final BucketCounts counted;
     private final BucketCounts rest;
-    private final List<UnreadRange> step = new ArrayList<>();
-    private long unreadStepBytes;
+    private final EarlyDownloads downloads;
+    private final Executor executor;
+    private final boolean overlaps;
+    private final long maxStepsAhead;
+
+    /** The steps whose bytes are on their way. The budget has already paid for them. */
+    private final Queue<List<UnreadRange>> started = new ArrayDeque<>();
+
+    private List<UnreadRange> listed = new ArrayList<>();
+    private long unreadListedBytes;
     private Uncompared uncompared = Uncompared.NONE;
 
     /** Below this offset, each match is in {@link #counted}. */
@@ -57,12 +69,23 @@ final class PartitionCounter {
     record Result(PartitionCursor cursor, BucketCounts counted, BucketCounts rest, Uncompared uncompared) {}
 
     /** @param sharing how many partitions are counted together */
-    PartitionCounter(RangeQuery query, BucketCounts buckets, ReadBudget budget, int sharing, Duty duty) {
+    PartitionCounter(
+            RangeQuery query,
+            BucketCounts buckets,
+            ReadBudget budget,
+            int sharing,
+            Duty duty,
+            TopicSnapshots snapshots) {
         this.query = query;
         this.maxRecordBytes = query.testsContent() ? MAX_SEARCHED_RECORD_BYTES : LogStretch.ONLY_TIMESTAMPS_BYTES;
         this.matcher = new RecordMatcher(query, maxRecordBytes);
         this.budget = budget;
-        this.stepBytes = Math.max(LogSegment.BLOCK_SIZE_BYTES, STEP_BYTES / sharing);
+        this.downloads = snapshots.downloads();
+        this.executor = snapshots.executor();
+        this.overlaps = query.testsContent() && downloads.roomBytes() > 0;
+        long shareBytes = Math.max(LogSegment.BLOCK_SIZE_BYTES, STEP_BYTES / sharing);
+        this.stepBytes = overlaps ? Math.min(shareBytes, EarlyDownloads.LARGE_GET_BYTES) : shareBytes;
+        this.maxStepsAhead = 2 * shareBytes / stepBytes;
         this.counted = buckets.emptyCopy();
         this.rest = buckets.emptyCopy();
         this.duty = duty;
@@ -83,7 +106,8 @@ final class PartitionCounter {
                 counted.times(),
                 offset -> (mustAdvance && offset == offsets.from()) || !estimating.isUsedUp(),
                 this::add);
-        finishStep();
+        endStep();
+        finishStarted(0);
         rest.addPossible(0, Long.MAX_VALUE, offsets.end() - reached);
         return new Result(
                 new PartitionCursor(cursor.partition(), duty == Duty.ESTIMATE ? next : reached, offsets.end(), 0),
@@ -93,14 +117,50 @@ final class PartitionCounter {
     }
 
     private void add(UnreadRange unread) {
-        if (!step.isEmpty() && !step.get(0).stretch().equals(unread.stretch())) {
-            finishStep();
+        if (!listed.isEmpty() && !listed.get(0).stretch().equals(unread.stretch())) {
+            endStep();
         }
-        step.add(unread);
-        unreadStepBytes += fitsStoredCount(unread) ? 0 : unread.range().sizeBytes();
-        if (step.size() == MAX_RANGES_PER_STEP || unreadStepBytes >= stepBytes) {
-            finishStep();
+        listed.add(unread);
+        unreadListedBytes += fitsStoredCount(unread) ? 0 : unread.range().sizeBytes();
+        if (listed.size() == MAX_RANGES_PER_STEP || unreadListedBytes >= stepBytes) {
+            endStep();
         }
+    }
+
+    /** Counts the listed ranges. A search only starts their download, and counts earlier steps meanwhile. */
+    private void endStep() {
+        if (listed.isEmpty()) {
+            return;
+        }
+        finishStarted(maxStepsAhead - 1);
+        while (!started.isEmpty() && downloads.roomBytes() < unreadListedBytes) {
+            finishStarted(started.size() - 1);
+        }
+        if (overlaps && duty != Duty.ESTIMATE && !budget.isSpent(query) && downloads.roomBytes() >= unreadListedBytes) {
+            budget.spend(unreadListedBytes);
+            downloads.start(BatchByteRange.inObjects(toRead(listed)), 1, executor);
+            started.add(listed);
+        } else {
+            finishStarted(0);
+            finish(listed, /* isStarted= */ false);
+        }
+        listed = new ArrayList<>();
+        unreadListedBytes = 0;
+    }
+
+    private void finishStarted(long keptSteps) {
+        while (started.size() > keptSteps) {
+            List<UnreadRange> step = started.remove();
+            finish(step, /* isStarted= */ true);
+            BatchByteRange.inObjects(toRead(step)).forEach(downloads::drop);
+        }
+    }
+
+    private List<BatchByteRange> toRead(List<UnreadRange> step) {
+        return step.stream()
+                .filter(unread -> !fitsStoredCount(unread))
+                .map(UnreadRange::range)
+                .toList();
     }
 
     private boolean fitsStoredCount(UnreadRange unread) {
@@ -110,9 +170,9 @@ final class PartitionCounter {
                 && unread.stretch().showsAllOf(range, query.selection().isolation());
     }
 
-    private void finishStep() {
-        if (duty != Duty.ESTIMATE && !step.isEmpty()) {
-            readStep();
+    private void finish(List<UnreadRange> step, boolean isStarted) {
+        if (duty != Duty.ESTIMATE) {
+            read(step, isStarted);
         }
         for (UnreadRange unread : step) {
             BatchByteRange range = unread.range();
@@ -128,29 +188,32 @@ final class PartitionCounter {
                         Math.min(offsetsLeft, range.maxRecordCount()));
             }
         }
-        step.clear();
-        unreadStepBytes = 0;
     }
 
-    private void readStep() {
+    private void read(List<UnreadRange> step, boolean isStarted) {
         LogStretch stretch = step.get(0).stretch();
-        List<BatchByteRange> ranges = step.stream()
-                .filter(unread -> !fitsStoredCount(unread))
-                .map(UnreadRange::range)
-                .toList();
-        if (!ranges.isEmpty() && duty == Duty.COUNT && budget.isSpent(query)) {
+        List<BatchByteRange> ranges = toRead(step);
+        if (!ranges.isEmpty()
+                && duty == Duty.COUNT
+                && (isStarted ? budget.mustStopTesting(query) : budget.isSpent(query))) {
             duty = Duty.ESTIMATE;
             return;
         }
         long bytes = BatchLoader.sizeBytes(ranges);
-        budget.spend(bytes);
+        budget.spend(isStarted ? 0 : bytes);
         budget.reportSearched(bytes);
-        if (stretch.visit(
-                ranges, stretch.offsets(), query.selection().isolation(), maxRecordBytes, this::countRecord)) {
-            next = Math.min(
-                    stretch.offsets().end(), step.get(step.size() - 1).range().lastOffset() + 1);
-            duty = Duty.COUNT;
+        // Ranges that need no request are read one by one, so that no large copy is made of them.
+        boolean isOneByOne = isStarted && !downloads.mustRequest(BatchByteRange.inObjects(ranges));
+        for (List<BatchByteRange> part :
+                isOneByOne ? ranges.stream().map(List::of).toList() : List.of(ranges)) {
+            if (!stretch.visit(
+                    part, stretch.offsets(), query.selection().isolation(), maxRecordBytes, this::countRecord)) {
+                return;
+            }
         }
+        next = Math.min(
+                stretch.offsets().end(), step.get(step.size() - 1).range().lastOffset() + 1);
+        duty = Duty.COUNT;
     }
 
     private boolean countRecord(StoredBatch batch, StoredRecord record, boolean isTooLarge) {

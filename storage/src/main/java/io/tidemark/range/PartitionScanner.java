@@ -58,6 +58,7 @@ final class PartitionScanner {
     private long timeMs;
     private long foundBytes;
     private int staleSnapshots;
+    private long roundsSeen;
     private boolean hasStarted;
     private boolean hasRead;
 
@@ -237,7 +238,10 @@ final class PartitionScanner {
 
     /** Returns whether a step is of use although other partitions are ahead. */
     boolean isReadyOutOfTurn() {
-        return isReady() && !wasCutOff;
+        return isReady()
+                && !wasCutOff
+                && !downloads.isOnItsWay(
+                        candidates.orElseThrow().listed().get(0).inObject().orElseThrow());
     }
 
     /** A scanner that is trying again reads nothing ahead, because it may fail at the same place. */
@@ -413,8 +417,10 @@ final class PartitionScanner {
         stepRanges = 0;
         passSkipped(current);
         if (unread.isBackward() && found.isEmpty() && !unread.isEmpty() && !stretch.isHit(ranges.get(0))) {
-            ceiling.after(ranges, stretch, unread, /* mayQuery= */ !isReady())
-                    .ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
+            // A long search is always ready. Without a query now and then, matches of other partitions would wait.
+            boolean mayQuery = !isReady() || roundsSeen != downloads.rounds();
+            roundsSeen = downloads.rounds();
+            ceiling.after(ranges, stretch, unread, mayQuery).ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
         }
     }
 

@@ -92,6 +92,9 @@ final class RangeReader {
 
     RangePage nextPage(List<PartitionCursor> cursors) {
         if (!query.follows() || !cursors.stream().allMatch(PartitionCursor::isFinished)) {
+            if (cursors.size() == 1) {
+                forecast.noteSingleCursor();
+            }
             return page(
                     cursors.stream()
                             .map(cursor -> scanner(cursor, Optional.empty(), cursors.size()))

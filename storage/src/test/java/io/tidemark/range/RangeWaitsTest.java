@@ -91,9 +91,9 @@ final class RangeWaitsTest {
     @CsvSource({
         "MERGED, TIME, 16",
         "MERGED, NEWEST, 21",
-        "MERGED_8, TIME, 14",
+        "MERGED_8, TIME, 17",
         "MERGED_8, PARTITION, 18",
-        "MERGED_8, NEWEST, 31",
+        "MERGED_8, NEWEST, 33",
         "SLOW, NEWEST, 41"
     })
     void searchThatFindsLittleReadsEverMoreAtOnce(SampleLog sample, Order order, int roundTrips) {

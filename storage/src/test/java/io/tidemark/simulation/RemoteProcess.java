@@ -36,6 +36,11 @@ public final class RemoteProcess {
         this.tidemark = new Tidemark(objects, items, environment);
     }
 
+    /** See {@link Waits#work}. */
+    public void work(Duration duration) {
+        waits.work(duration);
+    }
+
     /** The stores of this process answer only inside this method. */
     public Cost cost(Runnable operation) {
         StoreUsage before = meter.reading();

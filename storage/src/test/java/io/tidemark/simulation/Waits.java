@@ -39,6 +39,7 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
     private final Queue<Reply> connections = new PriorityQueue<>(Comparator.comparingLong(Reply::micros));
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private long micros;
+    private long coreFreeMicros;
     private int roundTrips;
     private long calls;
 
@@ -50,6 +51,7 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
     /** Runs the operation. Fails if one of its calls or tasks outlives it. */
     public Count count(Runnable operation) {
         micros = 0;
+        coreFreeMicros = 0;
         roundTrips = 0;
         connections.clear();
         FutureTask<Boolean> whole = new FutureTask<>(operation, true);
@@ -147,6 +149,18 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
     /** Waits as if a call took this long. */
     public void pass(Duration duration) {
         join(send(duration.toNanos() / 1_000).arrival());
+    }
+
+    /** Lets the calling thread compute for this time. All threads share one core, as in a function. */
+    public void work(Duration duration) {
+        join(takeCore(duration.toNanos() / 1_000).arrival());
+    }
+
+    private synchronized Reply takeCore(long durationMicros) {
+        coreFreeMicros = Math.max(micros, coreFreeMicros) + durationMicros;
+        Reply reply = after(coreFreeMicros, roundTrips);
+        replies.add(reply);
+        return reply;
     }
 
     /** A pause is no wait for a store. */
