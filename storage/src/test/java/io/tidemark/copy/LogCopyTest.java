@@ -440,11 +440,12 @@ final class LogCopyTest {
         assertThat(target.readAll(topic, 1)).isEqualTo(18);
     }
 
-    /** The head is already in the target, so only another reading of the source shows the change. */
+    /** The item is already in the target, so only another reading of the source shows the change. */
     @Test
     void sourceThatChangesBehindTheCopiedItemsFailsTheCopy() {
+        source.items().put(REVOKED, REVOKED_ITEM, List.of());
         FaultInjector writes = new FaultInjector()
-                .beforeFirst(write(PartitionHead.key(topic.partition(1))), () -> source.append(topic, 1, 5));
+                .beforeFirst(write(REVOKED), () -> source.items().delete(REVOKED, List.of()));
 
         assertThatThrownBy(() -> copy(writes)).hasMessageContaining("has changed");
 

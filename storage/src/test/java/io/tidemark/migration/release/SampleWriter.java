@@ -77,7 +77,7 @@ public final class SampleWriter {
     public <T> T intercept(Class<T> type, T items) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    String call = method.getName() + " " + arguments[0];
+                    String call = method.getName() + " " + (arguments == null ? "" : arguments[0]);
                     beforeCall.accept(call);
                     try {
                         Object result = method.invoke(items, arguments);
