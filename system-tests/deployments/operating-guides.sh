@@ -19,9 +19,9 @@ past_days() {
         system-tests/deployments/PastDays.java "$TIDEMARK_TEST_ENDPOINT" "$table" "$bucket" "$1"
 }
 
-# Prints the records of each partition in their order, without offsets.
-payments() {
-    ./tidemark read payments --url "$api" | sed 's/\(.*\)"partition_id":\([0-9]*\),"offset":[0-9]*,/\2 \1/' | sort -s -n -k 1,1
+# Prints the records of each partition of a topic in their order, without offsets.
+records() {
+    ./tidemark read "$1" --url "$api" | sed 's/\(.*\)"partition_id":\([0-9]*\),"offset":[0-9]*,/\2 \1/' | sort -s -n -k 1,1
 }
 
 # Writes records, and sets key and version to those of the last object.
@@ -37,6 +37,21 @@ write_orders() {
     done
     read -r key version < <(aws s3api list-object-versions --bucket "$bucket" --output text \
         --query 'sort_by(Versions, &LastModified)[-1].[Key, VersionId]')
+}
+
+# The emulator ignores the time of a restore. So the guide restores from a copy of an earlier moment.
+copy_table() {
+    aws dynamodb restore-table-to-point-in-time --source-table-name "$table" --target-table-name "$1" \
+        --use-latest-restorable-time >/dev/null
+}
+
+# Removes the objects that the sweep has deleted for good, as a bucket without versioning does.
+forget_deleted_objects() {
+    local deleted
+    for deleted in $(aws s3api list-object-versions --bucket "$bucket" --output text --query 'DeleteMarkers[?IsLatest].Key'); do
+        aws s3api list-object-versions --bucket "$bucket" --prefix "$deleted" --output text --query 'Versions[].[VersionId]' |
+            xargs -n 1 aws s3api delete-object --bucket "$bucket" --key "$deleted" --version-id >/dev/null
+    done
 }
 
 # Deletes all objects. One object can be restored only from the copy, the others only from versions.
@@ -57,27 +72,34 @@ serve
 start_gateway
 
 write_orders
-past_days before
-payments >"$directory/payments"
+past_days friday
+copy_table friday
+records shipments >"$directory/shipments"
+records payments >"$directory/payments-of-friday"
+past_days weekend
+records payments >"$directory/payments"
 [ "$(wc -l <"$directory/payments")" = 4000 ] || fail "the topic payments lacks records"
-# The emulator ignores the time of a restore. So the guide restores from a copy of this moment.
-aws dynamodb restore-table-to-point-in-time --source-table-name "$table" --target-table-name earlier \
-    --use-latest-restorable-time >/dev/null
-from_earlier='s/--source-table-name .table/--source-table-name earlier/'
-past_days after
+copy_table yesterday
+past_days last-day
 ./tidemark topics delete payments --yes --url "$api" >/dev/null
 curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{"steps":["purge","sweep"]}' |
     grep '"failed":\[]' >/dev/null || fail "the sweep after the deletion has failed"
 
-# Without steps 3 and 4, the defaults must be enough.
-free_port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
-run_page docs/backup-and-restore.md "$from_earlier; /^\*\*3\./,/^\*\*5\./d; /^\*\*6\./,/^## /d
-    s/8089/$free_port/; s|/tmp/\([op][la]\)|$directory/\1|; s/--url .live/& --sign/"
-payments | cmp - "$directory/payments" || fail "the deleted topic has other records after its restore"
+forget_deleted_objects
 
+# For a table of the last day, the defaults must be enough, without steps 3 to 5.
+free_port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
+run_page docs/backup-and-restore.md "s/--source-table-name .table/--source-table-name yesterday/
+    /^\*\*3\./,/^\*\*6\./d; /^\*\*7\./,/^## /d
+    s/8089/$free_port/; s|/tmp/\([op][la]\)|$directory/\1|; s/--url .live/& --sign/"
+records payments | cmp - "$directory/payments" || fail "the deleted topic has other records after its restore"
+
+# A table of three days before needs each step.
 lose_objects
-run_page docs/backup-and-restore.md "$from_earlier; /^## Restore one/,/^## /d"
-aws dynamodb delete-table --table-name earlier >/dev/null
+run_page docs/backup-and-restore.md "s/--source-table-name .table/--source-table-name friday/; /^## Restore one/,/^## /d
+    s/--give-up\$/& --yes/; /y\/N/d"
+aws dynamodb delete-table --table-name friday >/dev/null
+aws dynamodb delete-table --table-name yesterday >/dev/null
 aws s3 rb --force s3://orders-copy >/dev/null
 
 kill "$server"
@@ -85,10 +107,14 @@ wait "$server" 2>/dev/null || true
 serve
 curl -fsS "$api/v3/clusters/local/topics/orders/partitions/0/records?offset=0&value_format=json" |
     grep '"data":1}.*"data":2}.*"data":3}' >/dev/null || fail "the restored records cannot be read"
-payments | cmp - "$directory/payments" || fail "the table from before the join has other records"
+[ "$(wc -l <"$directory/shipments")" = 400 ] || fail "the topic shipments lacks records"
+records shipments | cmp - "$directory/shipments" || fail "the repair has not brought the last write of Friday back"
+records payments | cmp - <(awk '++seen[$1] <= 800' "$directory/payments-of-friday") ||
+    fail "the table from before the join has other records"
 curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{}' |
     grep '"failed":\[]' >/dev/null || fail "maintenance fails with the restored table"
 ./tidemark topics delete payments --yes --url "$api" >/dev/null
+./tidemark topics delete shipments --yes --url "$api" >/dev/null
 run_page docs/operations.md
 AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' run_page docs/operations.md
 AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' docs/examples/request.py POST "$(output api_url)/v3/clusters/local/offsets:list" \

@@ -63,7 +63,8 @@ class ArchitectureTest {
                     "maintenance",
                     "migration",
                     "audit",
-                    "copy")
+                    "copy",
+                    "repair")
             .map(name -> ROOT + "." + name)
             .toList();
 

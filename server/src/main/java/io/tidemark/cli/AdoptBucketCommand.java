@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         description = "hand the bucket to this table, such as after a restore",
         footer = {
             "Maintenance of this table then deletes the objects that only the other table uses, after 24 hours at the"
-                    + " earliest. See docs/backup-and-restore.md.",
+                    + " earliest. After a restore, first run `tidemark repair --from-table`, which does not work afterwards."
+                    + " See docs/backup-and-restore.md.",
             "",
             "Example:",
             "  tidemark adopt-bucket --table orders-log-restored --bucket orders-log-1234"

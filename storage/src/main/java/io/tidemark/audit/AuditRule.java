@@ -40,14 +40,14 @@ public enum AuditRule {
             "Stop the writers of the partition, keep a copy of the item, report the problem, and delete the item."),
     OBJECT_IS_COMPLETE(
             "An object that the log needs is missing or has the wrong length.",
-            "If the bucket has versioning, restore the object by removing its delete marker. Otherwise its records are"
-                    + " lost: consumers get KAFKA_STORAGE_ERROR for them until you delete the records. In a data"
-                    + " directory, restore the object's file below objects/ from a backup."),
+            "If you can, bring the object back: remove its delete marker in a bucket with versioning, or restore its file below"
+                    + " objects/ in a data directory. Otherwise run `tidemark repair`; for a restored table with"
+                    + " --from-table, and before `tidemark adopt-bucket`. See docs/backup-and-restore.md."),
     BATCH_IS_VALID(
             "The bytes of a batch differ from what was appended.",
-            "If the bucket has versioning, restore an earlier version of the object. Otherwise the batch is lost:"
-                    + " consumers get an error for it until you delete the records. In a data directory, restore"
-                    + " the object's file below objects/ from a backup."),
+            "If you can, bring the object back: restore an earlier version in a bucket with versioning, or its file below"
+                    + " objects/ in a data directory. Otherwise `tidemark repair --give-up` gives up the damaged"
+                    + " run or block, and keeps all other records."),
     SEGMENT_MATCHES_ITEM(
             "The item of a segment does not match the content of its object: lookups may return wrong offsets.",
             "Keep a copy of the item, report the problem, and restore the table to a time before it."),

@@ -37,12 +37,13 @@ record PartitionAudit(
         TimeIndexAudit index = TimeIndexAudit.load(items, partition, findings);
         TransactionAudit transactions = TransactionAudit.load(items, partition, findings);
         BatchAudit batches = new BatchAudit(objects, partition, index, transactions, findings);
-        checkSegments(new SegmentAudit(objects, partition, index, transactions, findings));
+        SegmentAudit segments = new SegmentAudit(objects, partition, index, transactions, findings);
+        checkSegments(segments);
         checkPages(batches, index);
         objects.along(partition.head().tailWithOffsets().iterator(), batch -> batches.rangesOf(List.of(batch)))
                 .forEachRemaining(batches::check);
         transactions.checkUnfinished();
-        checkSegmentsAhead();
+        checkSegmentsAhead(segments);
         checkPagesAhead();
         checkCompactionCursor();
         new QueueAudit(items, partition, findings).check();
@@ -196,15 +197,20 @@ record PartitionAudit(
      * says that the log is merged.
      *
      * <p>An unfinished merge is the exception, because it writes its segment before it updates the head. So a segment
-     * is allowed if it begins exactly at {@code merged}, and contains no offset of the tail.
+     * is allowed if it begins exactly at {@code merged}, and contains no offset of the tail. The next merge
+     * commits it without reading it, so its object must exist.
      */
-    private void checkSegmentsAhead() {
+    private void checkSegmentsAhead(SegmentAudit segments) {
         long merged = partition.offsets().merged();
         new ItemIterator(items, LogSegment.between(partition.id(), merged, Long.MAX_VALUE, ITEMS_PER_QUERY))
-                .forEachRemaining(entry -> decodeSegment(entry)
-                        .filter(segment -> segment.beginOffset() > merged
-                                || segment.lastOffset() >= partition.offsets().sealed())
-                        .ifPresent(segment -> unexpected("segment", segment.beginOffset())));
+                .forEachRemaining(entry -> decodeSegment(entry).ifPresent(segment -> {
+                    if (segment.beginOffset() > merged
+                            || segment.lastOffset() >= partition.offsets().sealed()) {
+                        unexpected("segment", segment.beginOffset());
+                    } else if (segment.lastOffset() >= partition.offsets().low()) {
+                        segments.checkLength(segment);
+                    }
+                }));
     }
 
     /**

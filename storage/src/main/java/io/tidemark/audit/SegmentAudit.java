@@ -60,6 +60,16 @@ record SegmentAudit(
         }
     }
 
+    /** Checks only that the object of the segment has the right length. */
+    void checkLength(LogSegment segment) {
+        if (!segment.blocks().isEmpty()) {
+            hasLength(
+                    segment.objectKey(partition.id()),
+                    segment.sizeBytes(),
+                    partition.name() + " segment " + segment.beginOffset());
+        }
+    }
+
     /** Returns what {@link #check} reads of a segment, without the blocks of a large one. */
     List<ObjectRange> rangesOf(LogSegment segment) {
         List<ObjectRange> ranges = new ArrayList<>();

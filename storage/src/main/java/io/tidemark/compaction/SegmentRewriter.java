@@ -6,15 +6,12 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.record.BatchCompactor;
-import io.tidemark.record.CompactionDecision;
-import io.tidemark.record.CompactionRecordFilter;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Writes consecutive segments again as one, without some records. Streams them to save memory. Used by one thread.
@@ -75,14 +72,9 @@ final class SegmentRewriter implements AutoCloseable {
 
     /** Returns a segment with the records from this offset on. The batch that contains it is cut as by a compaction. */
     LogSegment copyFrom(long from) {
-        CompactionRecordFilter cut =
-                (offset, key, hasValue) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP;
         for (List<BatchByteRange> piece : BatchLoader.chunks(partition, segments, from)) {
             write(batches.load(piece).stream()
-                    .filter(batch -> batch.lastOffset() >= from)
-                    .flatMap(batch -> batch.baseOffset() >= from
-                            ? Stream.of(batch)
-                            : BatchCompactor.compact(batch, cut, 0).stream())
+                    .flatMap(batch -> BatchCompactor.withoutRecordsBelow(batch, from).stream())
                     .toList());
         }
         return finish();

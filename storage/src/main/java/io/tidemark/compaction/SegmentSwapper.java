@@ -3,6 +3,7 @@ package io.tidemark.compaction;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.store.ConditionalWriteResult;
@@ -10,6 +11,8 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
@@ -95,7 +98,24 @@ public final class SegmentSwapper {
         return stored.isStored() || save(stored);
     }
 
-    ObjectId newObjectId() {
+    /**
+     * Call this before you commit a segment that lacks offsets, unless a compaction has removed them. The audit of each
+     * release accepts gaps if the head's {@code cleaned} is not 0, so this raises it from 0 to 1.
+     *
+     * <p>It must not go higher. If the topic is compacted later, all offsets below {@code cleaned} count as compacted. Their
+     * tombstones would expire while older records of their keys stay. Offset 0 alone is safe, because no record is older.
+     */
+    public void allowGaps() {
+        items.update(
+                PartitionHead.key(partition),
+                ItemUpdate.builder()
+                        .when(ItemFormatVersion.currentCondition())
+                        .when(ItemCondition.equal(PartitionHead.CLEANED, ItemValue.of(0)))
+                        .set(PartitionHead.CLEANED, ItemValue.of(PartitionHead.CLEANED_FOR_GAPS))
+                        .build());
+    }
+
+    public ObjectId newObjectId() {
         return ObjectId.create(items.now(environment.clock()), environment.random());
     }
 

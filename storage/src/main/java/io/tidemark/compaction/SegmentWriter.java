@@ -61,7 +61,7 @@ public final class SegmentWriter implements AutoCloseable {
     }
 
     /** @param minTimestampMs no record of the batch has a smaller timestamp; -1 if that is not known */
-    void add(StoredBatch batch, long minTimestampMs) {
+    public void add(StoredBatch batch, long minTimestampMs) {
         add(batch, batch.bytesWithOffset(), minTimestampMs);
     }
 

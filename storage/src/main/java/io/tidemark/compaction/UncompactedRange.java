@@ -1,5 +1,6 @@
 package io.tidemark.compaction;
 
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.topic.TopicConfig;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +45,8 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
             if (segment.lastOffset() >= endOffset || blockedUntil.isPresent()) {
                 break;
             }
-            cleanSizeBytes += segment.beginOffset() < from ? segment.sizeBytes() : 0;
+            boolean isCompacted = !isDirty || (segment.beginOffset() < from && from != PartitionHead.CLEANED_FOR_GAPS);
+            cleanSizeBytes += isCompacted ? segment.sizeBytes() : 0;
             if (isDirty) {
                 dirtySizeBytes += segment.sizeBytes();
                 to = segment.lastOffset() + 1;

@@ -63,6 +63,9 @@ public record PartitionHead(
 
     public static final ItemValue SUBSCRIBED = ItemValue.of("1");
 
+    /** The value of {@code cleaned} that only says that the segments may have gaps, although nothing was compacted. */
+    public static final long CLEANED_FOR_GAPS = 1;
+
     private static final String SORT_KEY = "H";
 
     /**

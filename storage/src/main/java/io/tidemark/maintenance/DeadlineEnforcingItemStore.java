@@ -16,18 +16,18 @@ import java.util.List;
  * stale. The deadline keeps the run from writing changes based on that data. Every maintenance step tolerates a
  * rejected write. Thread-safe.
  */
-final class DeadlineEnforcingItemStore extends ForwardingItemStore {
+public final class DeadlineEnforcingItemStore extends ForwardingItemStore {
     private final Clock clock;
     private final RequestDeadline deadline;
 
-    DeadlineEnforcingItemStore(ItemStore items, Clock clock, RequestDeadline deadline) {
+    public DeadlineEnforcingItemStore(ItemStore items, Clock clock, RequestDeadline deadline) {
         super(items);
         this.clock = clock;
         this.deadline = deadline;
     }
 
     /** Thrown when a maintenance run tries to write after its deadline. The next run repeats the interrupted step. */
-    static final class RunTooOldException extends RuntimeException {
+    public static final class RunTooOldException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private RunTooOldException(ItemKey key) {

@@ -1,20 +1,12 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Span;
 import io.tidemark.layout.StoreLayout;
-import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.Item;
-import io.tidemark.store.ItemCondition;
-import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.ItemUpdate;
-import io.tidemark.store.ItemValue;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
@@ -40,7 +32,6 @@ final class MergePagesStep {
 
     private final ItemStore items;
     private final ObjectStore objects;
-    private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
     private final Duration maxAge;
     private final MergeLimits limits;
@@ -53,7 +44,6 @@ final class MergePagesStep {
             ItemStore items, ObjectStore objects, RuntimeEnvironment environment, Duration maxAge, MergeLimits limits) {
         this.items = items;
         this.objects = objects;
-        this.heads = new PartitionHeadStore(items);
         this.environment = environment;
         this.maxAge = maxAge;
         this.limits = limits;
@@ -147,9 +137,8 @@ final class MergePagesStep {
                 end(job, MaintenanceStepResult.Unfinished.INSTANCE);
                 return Optional.empty();
             }
-            Optional<LogSegment> uncommitted = items.get(segmentKey(job))
-                    .map(item -> LogSegment.decode(segmentKey(job), item))
-                    .filter(segment -> !segment.isReservation());
+            Optional<LogSegment> uncommitted = MergeCommit.findUncommitted(
+                    items, job.partition(), job.head().offsets().merged());
             if (uncommitted.isPresent()) {
                 end(job, commit(plan, uncommitted.get(), Optional.empty()));
                 return Optional.empty();
@@ -200,60 +189,25 @@ final class MergePagesStep {
         return !environment.clock().instant().isBefore(job.end());
     }
 
-    private static ItemKey segmentKey(MaintenanceStepInput job) {
-        return LogSegment.key(job.partition(), job.head().offsets().merged());
-    }
-
-    /**
-     * Stores the item of the segment. If another merge has stored a segment at this offset, returns that one.
-     *
-     * <p>A join frees the keys of segments, so a late write could bring back records that compaction has removed. In layout 5,
-     * only a reservation takes a free key. The segment replaces it if the head, read afterwards, still waits for this merge.
-     */
+    /** Stores the item of the segment. If another merge has stored a segment at this offset, returns that one. */
     private Optional<LogSegment> store(MaintenanceStepInput job, LogSegment written) {
-        LogSegment first = layout.allowsSwaps()
-                ? LogSegment.reservation(
-                        written.beginOffset(),
-                        ObjectId.create(Instant.ofEpochMilli(written.object().timeMs()), environment.random()))
-                : written;
-        LogSegment stored = put(job, first, ItemFormatVersion.absentCondition()).orElseThrow();
-        if (!stored.isReservation()) {
-            return Optional.of(stored);
-        }
-        if (heads.read(job.partition())
-                .filter(head -> head.offsets().merged() == written.beginOffset())
-                .isEmpty()) {
-            items.delete(segmentKey(job), List.of(stored.unchangedCondition()));
-            return Optional.empty();
-        }
-        return put(job, written, stored.unchangedCondition()).filter(segment -> !segment.isReservation());
-    }
-
-    /** Returns what the key has afterwards. */
-    private Optional<LogSegment> put(MaintenanceStepInput job, LogSegment segment, ItemCondition condition) {
-        ItemKey key = segmentKey(job);
-        return items.put(key, segment.encode(), List.of(condition))
-                        instanceof ConditionalWriteResult.ConditionFailed<Item> failed
-                ? failed.current().map(item -> LogSegment.decode(key, item))
-                : Optional.of(segment);
+        MergeCommit writes = new MergeCommit(items, job.partition());
+        return layout.allowsSwaps()
+                ? writes.storeAfterReservation(written, environment.random())
+                : writes.storeDirectly(written);
     }
 
     private MaintenanceStepResult commit(MergePlan plan, LogSegment segment, Optional<List<Span>> spans) {
         MaintenanceStepInput job = plan.job();
-        ItemUpdate update = ItemUpdate.builder()
-                .when(ItemFormatVersion.currentCondition())
-                .when(ItemCondition.equal(
-                        PartitionHead.MERGED, ItemValue.of(job.head().offsets().merged())))
-                .set(PartitionHead.MERGED, ItemValue.of(segment.lastOffset() + 1))
-                .build();
-        if (!(heads.update(job.partition(), update) instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
+        Optional<PartitionHead> head = new MergeCommit(items, job.partition()).commit(segment);
+        if (head.isEmpty()) {
             return OVERTAKEN;
         }
         List<BatchReferencePage> merged = plan.pages().stream()
                 .filter(page -> page.lastOffset() <= segment.lastOffset())
                 .toList();
         TimeIndexEntryMerger entries =
-                new TimeIndexEntryMerger(items, job.partition(), applied.item(), segment, merged.size(), deleting);
+                new TimeIndexEntryMerger(items, job.partition(), head.get(), segment, merged.size(), deleting);
         // Each compaction would outdate the places.
         spans.filter(known -> !job.topic().config().isCompacted())
                 .ifPresentOrElse(entries::mergeWithPlaces, entries::mergeIntoOne);
@@ -263,8 +217,8 @@ final class MergePagesStep {
         if (plan.pages().get(0).baseOffset() < segment.firstOffset()) {
             // The merge has left out deleted batches, so no trim will follow that forgets their aborts.
             new DeleteObsoletePagesAndSegmentsStep(items)
-                    .removeAbortedTransactions(job.partition(), applied.item().offsets());
+                    .removeAbortedTransactions(job.partition(), head.get().offsets());
         }
-        return new MaintenanceStepResult.Done(applied.item(), true);
+        return new MaintenanceStepResult.Done(head.get(), true);
     }
 }

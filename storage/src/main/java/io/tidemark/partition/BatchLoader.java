@@ -124,7 +124,7 @@ public final class BatchLoader {
     }
 
     /** Works like {@link #load(List, ByteBuffer)}, but returns a list of batches for each range. */
-    List<List<StoredBatch>> loadEach(List<BatchByteRange> ranges, ByteBuffer target) {
+    public List<List<StoredBatch>> loadEach(List<BatchByteRange> ranges, ByteBuffer target) {
         List<List<BatchByteRange>> groups =
                 !objects.isLocal() && ranges.stream().anyMatch(isDownloaded)
                         ? ranges.stream().map(List::of).toList()

@@ -52,6 +52,15 @@ public final class BatchCompactor {
         return Optional.of(compactor.write(batch.deleteHorizonMs()));
     }
 
+    /** Returns the batch without its records below an offset; empty if none remains. Throws like {@link #compact}. */
+    public static Optional<StoredBatch> withoutRecordsBelow(StoredBatch batch, long from) {
+        if (batch.baseOffset() >= from || batch.lastOffset() < from) {
+            return Optional.of(batch).filter(any -> batch.baseOffset() >= from);
+        }
+        return compact(
+                batch, (offset, key, hasValue) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP, 0);
+    }
+
     /**
      * Gives {@code sink} the keys as {@link #compact} gives them to its filter: a very long key is replaced by a hash.
      *

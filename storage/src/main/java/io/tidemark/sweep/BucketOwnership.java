@@ -105,6 +105,15 @@ public final class BucketOwnership {
                 && !refersToAnObject();
     }
 
+    /** Returns the marks of all tables that have owned the bucket. The last one is the mark of its owner. */
+    public List<BucketMark> readAllMarks() {
+        return keys(BucketMark.KEY_PREFIX)
+                .filter(key -> BucketMark.numberOf(key) > 0)
+                .flatMap(key -> bucket.get(key, 0, BucketMark.MAX_BYTES).stream())
+                .map(BucketMark::decode)
+                .toList();
+    }
+
     private Optional<BucketMark> markIfOwn(RandomGenerator random) {
         if (SweepItem.read(items).filter(SweepItem::isFromEarlierSweep).isPresent() || !hasOnlyUnknownObjects()) {
             items.put(TableIdItem.KEY, TableIdItem.encode(newId(random)), List.of(ItemFormatVersion.absentCondition()));

@@ -30,6 +30,11 @@ public final class Confirmation {
 
     /** Also asks in a script. The end of the input means no. */
     public void requireAlways(Supplier<String> question) {
+        requireAlways(question, "Nothing was deleted.");
+    }
+
+    /** @param refusal the message if the answer is not yes */
+    public void requireAlways(Supplier<String> question, String refusal) {
         if (yes) {
             return;
         }
@@ -37,7 +42,7 @@ public final class Confirmation {
         err.print(Terminal.safe(question.get()) + " [y/N] ");
         err.flush();
         if (!answer().matches("(?i)\\s*y(es)?\\s*")) {
-            throw new CommandFailure("Nothing was deleted." + (Terminal.givesInput() ? "" : " A script needs --yes."));
+            throw new CommandFailure(refusal + (Terminal.givesInput() ? "" : " A script needs --yes."));
         }
     }
 

@@ -80,6 +80,15 @@ public final class StorageOptions {
         return location(bucket.or(() -> table.map(name -> "unused")));
     }
 
+    /** Returns the location of a second table beside {@code --table}. Call {@link #location} first. */
+    public StorageBackend locationOfOtherTable(String name) {
+        if (table.isEmpty() || table.get().equals(name)) {
+            throw new ParameterException(
+                    command.commandLine(), "--from-table needs --table with another table, and --bucket");
+        }
+        return onAws(name, bucket.orElseThrow());
+    }
+
     public boolean isGiven() {
         return !given().isEmpty();
     }
@@ -110,9 +119,13 @@ public final class StorageOptions {
         if (table.isEmpty() || bucket.isEmpty()) {
             throw new ParameterException(command.commandLine(), "--table and --bucket must be given together");
         }
+        return onAws(table.get(), bucket.get());
+    }
+
+    private StorageBackend onAws(String tableName, String bucketName) {
         return endpoint.isPresent()
-                ? new StorageBackend.Endpoint(endpoint.get(), table.get(), bucket.get(), region)
-                : new StorageBackend.Aws(table.get(), bucket.get(), region);
+                ? new StorageBackend.Endpoint(endpoint.get(), tableName, bucketName, region)
+                : new StorageBackend.Aws(tableName, bucketName, region);
     }
 
     private void rejectOthers(String option, List<String> given) {

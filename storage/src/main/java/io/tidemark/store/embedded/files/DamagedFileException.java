@@ -11,6 +11,11 @@ public final class DamagedFileException extends IOException {
     public static final String RESTORE = "Restore the whole directory from a backup. Without one, see"
             + " \"A damaged data directory\" in docs/backup-and-restore.md.";
 
+    /** What to do about a damaged or missing object, with which the directory still opens. */
+    public static final String RESTORE_OR_REPAIR =
+            "Restore the whole directory from a backup. Without one, run `tidemark repair`;"
+                    + " see \"A damaged data directory\" in docs/backup-and-restore.md.";
+
     /** @param problem continues the sentence that begins with the name of the file, such as "is missing" */
     public DamagedFileException(Path file, String problem) {
         this(file, problem, RESTORE);

@@ -145,7 +145,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
                 .map(file -> ", or the object was in the damaged part of file " + file)
                 .collect(Collectors.joining());
         return Optional.of("Object " + key + " is lost: file " + files.path(key) + " is missing" + shared
-                + ". `tidemark audit` lists all that is missing. " + DamagedFileException.RESTORE);
+                + ". `tidemark audit` lists all that is missing. " + DamagedFileException.RESTORE_OR_REPAIR);
     }
 
     @Override

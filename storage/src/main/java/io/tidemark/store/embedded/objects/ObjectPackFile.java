@@ -307,7 +307,7 @@ final class ObjectPackFile implements Closeable {
 
     private String describe(long position, String result) {
         return "File " + path + " is damaged at position " + position + ": " + result + ". "
-                + DamagedFileException.RESTORE;
+                + DamagedFileException.RESTORE_OR_REPAIR;
     }
 
     boolean hasDamagedObjects() {

@@ -1,0 +1,171 @@
+package io.tidemark.cli;
+
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.cli.client.Confirmation;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.storage.StorageOptions;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
+import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.repair.LogRepair;
+import io.tidemark.repair.RepairPlan;
+import io.tidemark.server.ItemAndObjectStores;
+import io.tidemark.server.LogLevel;
+import io.tidemark.server.LoggingSetup;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.sweep.BucketOwnership;
+import io.tidemark.topic.TopicName;
+import java.io.PrintWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark repair}: makes partitions readable again whose objects are missing or damaged. */
+@Command(
+        name = "repair",
+        description = "make partitions with missing or damaged records readable again",
+        footer = {
+            "Reads the whole log, shows what it would do, and asks. It can be stopped and run again. After a restore, run it"
+                    + " before adopt-bucket, and before any producer writes. See docs/backup-and-restore.md.",
+            "",
+            "Examples:",
+            "  tidemark repair --table restored --bucket orders-1234 --from-table orders",
+            "  tidemark repair --data .tidemark --give-up",
+            "",
+            "Exit status: 0 if every partition can be read afterwards, otherwise 1."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class RepairCommand implements Callable<Integer> {
+    /** The sweep of a directory spares younger objects, for the appends that are on their way. Here there are none. */
+    private static final Duration SWEEP_AHEAD = Duration.ofSeconds(11);
+
+    @Spec
+    CommandSpec spec;
+
+    @Mixin
+    StorageOptions storage;
+
+    @Mixin
+    Confirmation confirmation;
+
+    @Option(
+            names = "--from-table",
+            paramLabel = "TABLE",
+            description = "read missing records from this table, which --table was restored from")
+    Optional<String> fromTable = Optional.empty();
+
+    @Option(names = "--give-up", description = "accept the loss of the records that cannot be read anywhere")
+    boolean givesUp;
+
+    private final RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
+
+    @Override
+    public Integer call() {
+        StorageBackend location = storage.location();
+        Optional<StorageBackend> oldLocation = fromTable.map(storage::locationOfOtherTable);
+        LoggingSetup.formatLines();
+        LoggingSetup.setLevel(LogLevel.ERROR);
+        try {
+            if (oldLocation.isEmpty()) {
+                return run(location, Optional.empty());
+            }
+            try (ItemAndObjectStores old = ItemAndObjectStores.openTable(oldLocation.get(), environment)) {
+                return run(location, Optional.of(old.items()));
+            }
+        } catch (StartupException | RuntimeException e) {
+            return fail(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+        }
+    }
+
+    private int run(StorageBackend location, Optional<ItemStore> old) throws StartupException {
+        PrintWriter out = spec.commandLine().getOut();
+        Instant start = environment.clock().instant();
+        LogRepair.Survey survey;
+        List<String> damagedFiles;
+        // A directory keeps each of its bytes until the user has agreed.
+        try (ItemAndObjectStores stores = ItemAndObjectStores.openReadOnly(location, environment);
+                Progress line = new Progress(spec.commandLine().getErr())) {
+            survey = new LogRepair(stores.objects(), stores.items(), old, environment)
+                    .survey(topic -> line.show(() -> "reading " + topic + " ..."));
+            damagedFiles = stores.findDamage();
+        }
+        out.print(RepairText.of(survey, fromTable));
+        List<RepairPlan> allowed = survey.plans().stream()
+                .filter(plan -> givesUp || plan.losses().isEmpty())
+                .toList();
+        int withLosses = survey.plans().size() - allowed.size();
+        boolean clearsFiles = withLosses == 0 && survey.problems().isEmpty() && !damagedFiles.isEmpty();
+        if (!allowed.isEmpty() || clearsFiles) {
+            out.flush();
+            confirmation.requireAlways(() -> RepairText.question(allowed), "Nothing was changed.");
+            try (ItemAndObjectStores stores = ItemAndObjectStores.open(location, environment)) {
+                repair(stores, old, allowed, start);
+                if (clearsFiles) {
+                    deleteDamagedObjects(stores, survey.topics());
+                }
+            }
+        } else if (withLosses == 0 && survey.problems().isEmpty()) {
+            out.println("There is nothing to repair.");
+        }
+        if (withLosses > 0) {
+            return fail(
+                    RepairText.count(withLosses, "partition") + " with lost records. To accept the loss, add --give-up."
+                            + (old.isEmpty() && !(location instanceof StorageBackend.Directory)
+                                    ? " If this table was restored, first try --from-table."
+                                    : ""));
+        }
+        return survey.problems().isEmpty()
+                ? ExitCode.OK
+                : fail(RepairText.count(survey.problems().size(), "partition")
+                        + " with missing or damaged items. `tidemark audit` says what to do.");
+    }
+
+    private void repair(ItemAndObjectStores stores, Optional<ItemStore> old, List<RepairPlan> plans, Instant start) {
+        PrintWriter out = spec.commandLine().getOut();
+        LogRepair repair = new LogRepair(stores.objects(), stores.items(), old, environment);
+        for (RepairPlan plan : plans) {
+            repair.repair(plan);
+            out.println("repaired  " + RepairText.nameOf(plan));
+            out.flush();
+        }
+        new BucketOwnership(stores.objects(), stores.items())
+                .otherOwner()
+                .ifPresent(owner -> out.print(RepairText.deadline(owner, start)));
+    }
+
+    /** The audit reports a damaged object in a shared file until a sweep has deleted it. */
+    private void deleteDamagedObjects(ItemAndObjectStores stores, Set<TopicName> topics) {
+        RuntimeEnvironment ahead = new RuntimeEnvironment(
+                Clock.offset(environment.clock(), SWEEP_AHEAD),
+                environment.random(),
+                environment.sleeper(),
+                environment.executor());
+        MaintenanceRunner runner =
+                new MaintenanceRunner(stores.objects(), stores.items(), ahead, MaintenanceSettings.ONLY_PROCESS);
+        Duration budget = MaintenanceRunner.MAX_RUN_TIME;
+        runner.run(
+                new MaintenanceRequest(budget, Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.REMOVE), topics));
+        runner.run(new MaintenanceRequest(budget, Set.of(MaintenanceStepName.SWEEP), Set.of()));
+        stores.findDamage().forEach(spec.commandLine().getOut()::println);
+    }
+
+    private int fail(String reason) {
+        spec.commandLine().getOut().flush();
+        spec.commandLine().getErr().println("tidemark: not repaired: " + reason);
+        return ExitCode.SOFTWARE;
+    }
+}

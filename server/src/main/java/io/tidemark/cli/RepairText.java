@@ -1,0 +1,68 @@
+package io.tidemark.cli;
+
+import io.tidemark.repair.LogRepair;
+import io.tidemark.repair.RepairPlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What {@code tidemark repair} prints. */
+final class RepairText {
+    private static final String INDENT = " ".repeat(10);
+
+    private RepairText() {}
+
+    static String of(LogRepair.Survey survey, Optional<String> oldTable) {
+        List<String> lines = new ArrayList<>(List.of("checked   " + count(survey.partitions(), "partition")));
+        for (RepairPlan plan : survey.plans()) {
+            String recovered = oldTable.map(
+                            table -> count(plan.recoveredRecords(), "record") + " found in the table " + table + ", ")
+                    .orElse("");
+            lines.add("damaged   " + nameOf(plan) + ": " + recovered + count(plan.lostRecords(), "record") + " lost");
+            plan.losses().forEach(loss -> lines.add(INDENT + "lost: " + describe(loss)));
+            plan.newLogStart().ifPresent(start -> lines.add(INDENT + "The log start moves to offset " + start + "."));
+            if (!plan.losses().isEmpty() && plan.topic().config().isCompacted()) {
+                lines.add(INDENT + "Warning: the topic is compacted. Keys can be missing, have older values, or return"
+                        + " after their deletion.");
+            }
+        }
+        survey.problems().forEach(problem -> lines.add("no repair " + problem));
+        return String.join(System.lineSeparator(), lines) + System.lineSeparator();
+    }
+
+    private static String describe(RepairPlan.Loss loss) {
+        String offsets = loss.firstOffset() == loss.lastOffset()
+                ? "offset " + loss.firstOffset()
+                : "offsets " + loss.firstOffset() + " to " + loss.lastOffset();
+        if (loss.maxTimestampMs() < 0) {
+            return offsets + ", without times";
+        }
+        String from = loss.minTimestampMs() < 0 ? "up" : "from " + Instant.ofEpochMilli(loss.minTimestampMs());
+        return offsets + ", with times " + from + " to " + Instant.ofEpochMilli(loss.maxTimestampMs());
+    }
+
+    static String question(List<RepairPlan> plans) {
+        long lost = plans.stream().mapToLong(RepairPlan::lostRecords).sum();
+        return plans.isEmpty()
+                ? "Files have damaged objects that no record needs. Delete these objects?"
+                : "Repair " + count(plans.size(), "partition")
+                        + (lost == 0 ? "?" : ", and give up " + count(lost, "record") + " for good?");
+    }
+
+    static String deadline(String owner, Instant start) {
+        return ("The bucket belongs to %s, whose maintenance deletes what this table needs. Keep that maintenance paused.%n"
+                        + "Adopt the bucket, or copy or read this table, within 24 hours: before %s.%n")
+                .formatted(owner, start.plus(Duration.ofHours(24)).truncatedTo(ChronoUnit.MINUTES));
+    }
+
+    static String nameOf(RepairPlan plan) {
+        return plan.topic().name() + "-" + plan.partition().partition();
+    }
+
+    static String count(long number, String noun) {
+        return "%,d %s%s".formatted(number, noun, number == 1 ? "" : "s");
+    }
+}
