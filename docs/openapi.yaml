@@ -5215,6 +5215,8 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/EndOffset"
+        held_back:
+          $ref: "#/components/schemas/HeldBack"
         page_token:
           description: |
             Only on the first page of a read with `follow` or `order=newest`, and without a token. It gives this page again.
@@ -5253,6 +5255,26 @@ components:
           items:
             $ref: "#/components/schemas/RangeRecord"
       additionalProperties: false
+    HeldBack:
+      description: |
+        The partitions that end early for `read_committed`, because a transaction is open; absent if there are none. A page with
+        `end_offsets` can have it, except at `latest`. So can the first answer of a histogram. A plan lacks it.
+      type: array
+      items:
+        type: object
+        required: [partition_id, offsets, may_be_in_range]
+        properties:
+          partition_id:
+            $ref: "#/components/schemas/PartitionId"
+          offsets:
+            description: how many offsets are left out, from the last stable offset to the high watermark
+            type: integer
+            format: int64
+            minimum: 1
+          may_be_in_range:
+            description: false if it is certain that none of their records has a time between `from` and `to`. A search is not applied.
+            type: boolean
+        additionalProperties: false
     MaxParallel:
       description: |
         How many splits of this read a caller should send at once. A plan has it. So has a page, or the histogram of a search,
@@ -5377,6 +5399,8 @@ components:
         next_page_token:
           description: present if another request can count further
           type: string
+        held_back:
+          $ref: "#/components/schemas/HeldBack"
         uncompared:
           $ref: "#/components/schemas/Uncompared"
         max_parallel:

@@ -212,6 +212,9 @@ public class Driver {
                     .limit(job.path("take").asLong(Long.MAX_VALUE))
                     .forEach(record -> found.add(shown(record, job)));
             found.addAll(lost);
+            if (job.has("with_held_back")) {
+                return List.of(found, records.heldBack());
+            }
             return job.has("with_cursor") ? List.of(found, records.cursor()) : found;
         }
     }

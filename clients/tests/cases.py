@@ -816,6 +816,23 @@ class Reading(Case):
         self.assertEqual((self.texts(), self.handled()), (["sound"], ["sound"]))
         self.assertEqual(self.texts(query={"read_committed": False}), ["aborted", "sound"])
 
+    @only_on("server", "functions")
+    def test_read_says_what_an_open_transaction_holds_back_and_does_not_warn(self):
+        self.create()
+        self.write("sound")
+        _, cursor = self.do("read", with_cursor=True)
+        producer = self.directly("POST", "/producers", {"transactional_id": self.topic})
+        record = {"value": {"type": "STRING", "data": "open"}, "base_sequence": 0, "transactional_id": self.topic}
+        self.directly("POST", f"/topics/{self.topic}/records", {**record, **producer})
+        self.write("refund", "refund")
+
+        def held_back(**query):
+            return self.do("read", query=query, with_held_back=True)[1]
+
+        self.assertEqual((held_back(), held_back(cursor=cursor)), ({"0": 3}, {"0": 3}))
+        self.assertEqual((held_back(end=at(0)), held_back(read_committed=False)), ({}, {}))
+        self.assertEqual(self.warnings("read"), "")
+
     def test_later_pages_of_a_long_read_give_what_the_first_gives(self):
         self.create()
         self.directly("POST", f"/subjects/{self.topic}/versions", {"schema": '"string"'}, root=True)

@@ -89,6 +89,7 @@ async function read(topic, job) {
   for await (const record of records) {
     if (found.push(shown(record, job)) === job.take) break;
   }
+  if (job.with_held_back) return [found, Object.fromEntries(records.heldBack)];
   return job.with_cursor ? [found.concat(lost), records.cursor] : found.concat(lost);
 }
 

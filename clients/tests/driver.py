@@ -122,6 +122,8 @@ def run(job):
             on_lost = (lambda e: lost.append([e.partition, e.from_offset, e.to_offset])) if job.get("on_lost") else None
             records = getattr(topic, job["do"])(**job.get("query", {}), on_lost=on_lost)
             found = [shown(record, job) for record in islice(records, job.get("take"))] + lost
+            if job.get("with_held_back"):
+                return [found, records.held_back]
             return [found, records.cursor] if job.get("with_cursor") else found
         case "write_unless":
             seen = job.get("version")

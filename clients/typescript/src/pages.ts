@@ -12,6 +12,7 @@ export interface Page extends Progress {
   data: Fields[];
   retry_after_ms?: number;
   lost?: { partition_id: number; from_offset: number; to_offset: number }[];
+  held_back?: { partition_id: number; offsets: number; may_be_in_range: boolean }[];
   uncompared?: { count: number; example: { field: string; value: string; expected: string } };
 }
 

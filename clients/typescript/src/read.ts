@@ -26,6 +26,11 @@ export interface Records<V = unknown> extends AsyncGenerator<TopicRecord<V>, voi
   readonly cursor: string;
   /** Resolves when the start "latest" is fixed. Each record that is written after that comes. */
   readonly ready: Promise<void>;
+  /**
+   * For each partition, how many offsets the read leaves out because a transaction is open. It has only those whose
+   * records may have times in the range, and is empty until the loop has begun.
+   */
+  readonly heldBack: ReadonlyMap<number, number>;
 }
 
 type Settings = ReaderOptions & { form: Form; follows: boolean; limit?: number };
@@ -44,6 +49,7 @@ export class Reader<V> {
   /** How many records were not new. Backwards, only those since the last new one count. */
   #skipped = 0;
   #pagesWithRecords = 0;
+  #heldBack = new Map<number, number>();
 
   constructor(pages: Pages, start: Cursor, settings: Settings) {
     this.#pages = pages;
@@ -60,7 +66,12 @@ export class Reader<V> {
     // A program that does not await it gets the error from the loop.
     ready.catch(() => undefined);
     const cursor = { get: () => this.#cursor() };
-    const records = Object.defineProperties(this.#all(ready), { cursor, ready: { value: ready } }) as Records<V>;
+    const heldBack = { get: () => this.#heldBack };
+    const records = Object.defineProperties(this.#all(ready), {
+      cursor,
+      heldBack,
+      ready: { value: ready },
+    }) as Records<V>;
     witnesses.set(records, this.#witness);
     return records;
   }
@@ -121,6 +132,10 @@ export class Reader<V> {
       this.#lose(partition, first, end, "were deleted before the read reached them");
     }
     warnOfUncompared(start, page);
+    if (page.end_offsets) {
+      const held = (page.held_back ?? []).filter((each) => each.may_be_in_range);
+      this.#heldBack = new Map(held.map((each) => [each.partition_id, each.offsets]));
+    }
     this.#witness.see(page);
     [this.#start, this.#cursors, this.#done] = [start, new PageCursors(start, page), 0];
     // It begins when the program has gone on to a second page, so a small read costs no further request.

@@ -38,6 +38,7 @@ class Records(Iterator[TopicRecord]):
         # How many records were not new. Backwards, only those since the last new one count.
         self._skipped = 0
         self._pages_with_records = 0
+        self._held_back: dict[int, int] = {}
         self._witness = Witness(start)
         # The cursors of the page, and how many of its records are done. Other threads get both in one step.
         self._place: tuple[PageCursors | None, int] = (None, 0)
@@ -51,6 +52,14 @@ class Records(Iterator[TopicRecord]):
         if not self._can_resume:
             raise TidemarkError(NO_CURSOR)
         return self._position().text()
+
+    @property
+    def held_back(self) -> dict[int, int]:
+        """For each partition, how many offsets the read leaves out because a transaction is open.
+
+        It has only those whose records may have times in the range, and is empty until the loop has begun.
+        """
+        return dict(self._held_back)
 
     def close(self) -> None:
         """Ends the loop, and a request that is running."""
@@ -119,6 +128,9 @@ class Records(Iterator[TopicRecord]):
             self._lose(lost["partition_id"], start, end, "were deleted before the read reached them")
         if "uncompared" in self._page:
             _warn_of_uncompared(self._start, self._page["uncompared"])
+        if "end_offsets" in self._page:
+            held = self._page.get("held_back", ())
+            self._held_back = {each["partition_id"]: each["offsets"] for each in held if each["may_be_in_range"]}
         self._witness.see(self._page)
         self._place = (PageCursors(self._start, self._page), 0)
         self._is_reported = True

@@ -66,6 +66,12 @@ export function readSearch(typed, fields = new Map()) {
 
 const isKey = ({ path, operator }) => path === 'key' && operator === '=';
 
+/** The filters have no operator for `!=` in any case, and a key is found by its bytes. */
+export const needsCase = (condition) => isKey(condition) || condition.operator === '!=';
+
+/** Returns whether a condition asks for a text that has only one spelling, unlike a number or a time. */
+export const equalsText = ({ operator, value }) => operator === '=' && operand(value).startsWith('"') && !isTime(value);
+
 function refusalOf(typed, conditions) {
   const bare = typed.replace(new RegExp(STRING, 'gu'), '""').replace(/\([^()=<>]*\)/g, '');
   if (/^[^=<>]*[=<>].*\sor\s.*[=<>]/i.test(bare) && /(?:^|\s)\(+[^()=<>]*[=<>]/.test(bare)) {
@@ -98,7 +104,7 @@ export const warning = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_
  *
  * @param compares false for the API of release 0.6.0, which has only the operators of Lambda
  */
-export function parameters(conditions, compares) {
+export function parameters(conditions, compares, ignoresCase) {
   const key = conditions.find(isKey);
   const alternatives = [[]];
   for (const condition of conditions.filter((each) => each !== key)) {
@@ -110,11 +116,14 @@ export function parameters(conditions, compares) {
   // The patterns are built as text, so that a number keeps its digits. Each has the one before it as its only alternative.
   const patterns = alternatives.map((all) => all
     .flatMap((condition) => (compares ? allowedAmong(condition, all) : allowedByLambda(condition))
-      .map((list) => field(condition.path, `[${list.join(',')}]`)))
+      .map((list) => field(condition.path, `[${list.map((entry) => allowedEntry(entry, ignoresCase)).join(',')}]`)))
     .reduce((rest, next) => `{${next}${rest ? `,"$or":[${rest}]` : ''}}`, undefined));
   const pattern = patterns.length > 1 ? `{"$or":[${patterns.join(',')}]}` : patterns[0];
   return { key: key && textOf(key.value), filters: pattern && `[${pattern}]` };
 }
+
+/** Only the lists of `=` have plain texts. */
+export const allowedEntry = (json, ignoresCase) => (ignoresCase && /^"[^"]/.test(json) ? `{"equals-ignore-case":${json}}` : json);
 
 /** Returns what to type for the records of a key. */
 export const keyCondition = (key) => `key=${/^[^\s"=\p{C}][^\s\p{C}]*$/u.test(key) && !LOOKS_LIKE_SYNTAX.test(key) ? key : quoted(key)}`;
@@ -139,9 +148,8 @@ function allowed({ operator, value }) {
   if (operator !== '=') {
     return [compare(operator === '!=' ? meanings(value) : [operand(value)])];
   }
-  const hasOneSpelling = operand(value).startsWith('"') && !isAll(TIME, textOf(value));
   const exact = value === 'null' ? meanings(value) : [JSON.stringify(textOf(value))];
-  return hasOneSpelling ? exact : [compare([operand(value)]), ...exact];
+  return equalsText({ operator, value }) ? exact : [compare([operand(value)]), ...exact];
 }
 
 /** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */

@@ -28,15 +28,17 @@ export async function exportRecords(topic, query, format, { signal, progress, ma
   let written = 0;
   let hasGaps = false;
   let uncompared;
+  let heldBack;
   const result = (note, command) => ({
     file: new File(parts, `${topic}${command || hasGaps ? '-incomplete' : ''}.${format}`, { type }),
     report: `Exported ${count(written, 'committed record')}${notCompared(uncompared)}.`
-      + `${hasGaps ? ' Some are missing: they are too large for HTTP, or were deleted during the export.' : ''}${note}`,
+      + `${hasGaps ? ' Some are missing: they are too large for HTTP, or were deleted during the export.' : ''}${aboutHeldBack(heldBack)}${note}`,
     command,
   });
   for await (const page of rangePages(topic, { ...query, isolation_level: 'read_committed' }, signal)) {
     const whole = page.data.filter((record) => !record.too_large);
     uncompared = addUncompared(uncompared, page.uncompared);
+    heldBack ??= page.held_back?.filter((held) => held.may_be_in_range);
     hasGaps ||= whole.length < page.data.length || Boolean(page.lost?.length);
     for (const record of whole) {
       const part = encoder.encode(line(record));
@@ -50,6 +52,13 @@ export async function exportRecords(topic, query, format, { signal, progress, ma
     progress?.(written);
   }
   return result('');
+}
+
+function aboutHeldBack(partitions = []) {
+  const offsets = partitions.reduce((sum, held) => sum + held.offsets, 0);
+  const where = partitions.length === 1 ? `partition ${partitions[0].partition_id}` : count(partitions.length, 'partition');
+  return offsets ? ` Records may be missing: an open transaction holds back ${count(offsets, 'offset')} of ${where}.`
+    + ' The table shows them, but such records may yet be aborted.' : '';
 }
 
 function readCommand(topic, { from, to, partition, key, filters, decimal_mark: mark, search, ignore_case: ignoresCase }, format) {

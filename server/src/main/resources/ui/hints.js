@@ -1,6 +1,6 @@
 /** Says which conditions probably mean something else than the user thinks, and why an answer is empty. The commands do the same, in SearchHints.java. */
 
-import { field, isNumber, isOrdering, isTime, nameOf, operand, quoted, textOf } from './conditions.js';
+import { allowedEntry, equalsText, field, isNumber, isOrdering, isTime, nameOf, needsCase, operand, quoted, textOf } from './conditions.js';
 import { iso } from './format.js';
 import { nearestName } from './nearest.js';
 import { isObject, newest, sample } from './sample.js';
@@ -10,15 +10,17 @@ const MAX_SHOWN = 40;
 const PERIOD = /^[1-8]\d{3}(-\d\d){0,2}$/;
 
 /**
- * Returns at most one hint for each condition, from a look at the newest records.
+ * Returns at most one hint for each condition, from a look at the newest records. A search that has found records must not
+ * pay for a second scan, so a question that needs one gets no answer then.
  *
  * @param range the parameters `from`, `to`, `partition` and `decimal_mark`
  * @param conditions as `readSearch` returns them
  * @param hasRecords whether the answer has any; undefined for the live view
  */
-export async function hintsFor(topic, range, conditions, hasRecords, signal) {
+export async function hintsFor(topic, range, conditions, hasRecords, signal, ignoresCase) {
   const areMet = hasRecords && !conditions.some((condition) => condition.beginsAlternative);
-  const doubtful = conditions.filter(({ operator, value }) => !areMet || operator !== '=' || PERIOD.test(textOf(value)));
+  const doubtful = conditions.filter((condition) => !areMet || condition.operator !== '=' || PERIOD.test(textOf(condition.value))
+    || (!ignoresCase && hasCase(condition)));
   if (hasRecords !== false && !doubtful.length) {
     return [];
   }
@@ -26,19 +28,30 @@ export async function hintsFor(topic, range, conditions, hasRecords, signal) {
   const sampled = inRange.isEmpty ? { ...range, from: undefined, to: undefined } : range;
   const { records, fields } = inRange.isEmpty ? await sample(topic, sampled, signal) : inRange;
 
-  /** Looks for one record, as far back as one request gets. */
-  const find = (path, allowed, from) => newest(topic, { ...sampled, from: from || sampled.from, filters: `[{${field(path, allowed)}}]` }, 1, signal);
+  const probe = (path, allowed, span) => newest(topic, { ...sampled, ...span, filters: `[{${field(path, allowed)}}]` }, 1, signal);
 
-  /** Asks the API about the times of the sample. It knows what a schema leaves out of the JSON, or shows as a text. */
-  const findInSample = (path, allowed) => find(path, allowed, iso(Math.min(...records.map((record) => record.timestamp))));
-  const finds = async (path, allowed) => (await findInSample(path, allowed)).data.length > 0;
+  /** Looks for one record, as far back as one request gets. */
+  const find = (path, allowed) => (hasRecords ? undefined : probe(path, allowed));
+
+  const times = records.map((record) => record.timestamp);
+  const isSorted = times[0] > times.at(-1) && times.at(-1) >= 0 && times.every((time, i) => i === 0 || time <= times[i - 1]);
+  const span = () => (Math.min(...times) < 0 ? {} : { from: iso(Math.min(...times)), to: iso(Math.max(...times) + 1) });
+
+  /** Asks the API about the times of the sample. Unless it is sorted by time, most other records may have them too. */
+  const findInSample = (path, allowed) => (hasRecords && !inRange.isWhole && !isSorted ? undefined : probe(path, allowed, span()));
+
+  /** Only the API knows what a schema leaves out of the JSON, or shows as a text. */
+  const finds = async (path, allowed, otherwise) => {
+    const page = await findInSample(path, allowed);
+    return page ? page.data.length > 0 : otherwise;
+  };
 
   const rules = areMet ? [hiddenField, severalValues, wholePeriod, keptUnread, thousands]
-    : [hiddenField, missingField, severalValues, wholePeriod, keptUnread, thousands, textField, numberKey];
+    : [hiddenField, missingField, severalValues, wholePeriod, otherCase, keptUnread, thousands, textField, numberKey];
   const hints = new Set();
   for (const condition of records.length ? doubtful : []) {
-    for (const rule of rules) {
-      const hint = await rule(condition, { records, fields, conditions, find, finds, findInSample, range });
+    for (const rule of areMet && condition.operator === '=' ? [wholePeriod, otherCase] : rules) {
+      const hint = await rule(condition, { records, fields, conditions, find, finds, findInSample, range, ignoresCase });
       if (hint) {
         hints.add(hint);
         break;
@@ -54,13 +67,14 @@ const written = (path, operator, value) => (/\s(and|or)\s|[=!<>]/i.test(path) ? 
 const hiddenField = ({ path, operator, value }, { fields }) => !path.includes('.') && fields.has(`value.${path}`)
   && `${path} means the whole ${path} of a record. For the field with that name, write value.${path}${operator}${value}`;
 
-async function severalValues({ path, operator, value }, { conditions, find }) {
+async function severalValues({ path, operator, value }, { conditions, fields, find, ignoresCase }) {
   const values = value.split(/\s+or\s+/i);
   if (values.length === 1 || (path === 'key' && operator === '=') || textOf(value) !== value) {
     return undefined;
   }
-  const whole = await find(path, JSON.stringify([value]));
-  return !whole.data.length && `No ${whole.next_page_token ? 'recent ' : ''}record has the whole value ${value}. For several values, write `
+  const whole = await find(path, `[${allowedEntry(JSON.stringify(value), ignoresCase)}]`);
+  const exists = whole ? whole.data.length : textsAt(path, fields).some((text) => isSameText(text, value));
+  return !exists && `No ${!whole || whole.next_page_token ? 'recent ' : ''}record has the whole value ${value}. For several values, write `
     + values.map((each) => written(path, operator, each)).join(operator === '=' ? ' or ' : ' and ')
     + (conditions.length > 1 ? ' ("and" binds tighter than "or")' : '');
 }
@@ -78,7 +92,7 @@ async function wholePeriod({ path, operator, value }, { fields, find }) {
   const values = (fields.get(path) ?? []).filter((each) => each !== null && each !== '' && !isObject(each));
   const hasFinerTimes = values.length
     ? values.some((each) => each.length > period.length && /^\d{4}-\d\d(-\d\d.*)?$/.test(each))
-    : (await find(path, `[{"compare":[">","${first}","<","${end}"]}]`)).data.length > 0;
+    : (await find(path, `[{"compare":[">","${first}","<","${end}"]}]`))?.data.length > 0;
   const next = end.slice(0, period.length);
   const unit = ['year', 'month', 'day'][parts.length - 1];
   const meaning = ` means ${written(path, operator, unit === 'day' ? `${first}T00:00Z` : first)}`;
@@ -92,13 +106,27 @@ async function wholePeriod({ path, operator, value }, { fields, find }) {
 
 const textsAt = (path, fields) => fields.get(path)?.filter((each) => typeof each === 'string') ?? [];
 
+const isSameText = (one, other) => one.toLowerCase() === other.toLowerCase();
+
+const hasCase = (condition) => equalsText(condition) && !needsCase(condition)
+  && textOf(condition.value).toLowerCase() !== textOf(condition.value).toUpperCase();
+
+function otherCase(condition, { fields, conditions, ignoresCase }) {
+  const { path, value } = condition;
+  const other = !ignoresCase && hasCase(condition) && textsAt(path, fields)
+    .find((text) => isSameText(text, textOf(value)) && !conditions.some((named) => named.path === path && textOf(named.value) === text));
+  return other && `${written(path, '=', value)} does not find ${quoted(other)}. `
+    + (conditions.some(needsCase) ? 'Name each spelling, with "or".' : '"Ignore case" finds it too.');
+}
+
 async function keptUnread({ path, operator, value }, { fields, findInSample }) {
   if (operator !== '!=' || !(isNumber(value) || isTime(value)) || !textsAt(path, fields).length) {
     return undefined;
   }
-  // No value is both, so the API goes through the whole sample.
-  const { uncompared } = await findInSample(path, `[{"compare":["=",${operand(value)},"!=",${operand(value)}]}]`);
-  return uncompared && `${written(path, operator, value)} also finds each value that it cannot compare, such as ${quoted(uncompared.example.value)}.`;
+  // No value is both, so the API goes through the whole sample. Without its answer, only a word is certain.
+  const page = await findInSample(path, `[{"compare":["=",${operand(value)},"!=",${operand(value)}]}]`);
+  const example = page ? page.uncompared?.example.value : textsAt(path, fields).find((text) => /^(?!.*(nan|inf))\p{L}\D{0,59}$/iu.test(text));
+  return example && `${written(path, operator, value)} also finds each value that it cannot compare, such as ${quoted(example)}.`;
 }
 
 function thousands({ path, value }, { fields, range }) {
@@ -107,8 +135,9 @@ function thousands({ path, value }, { fields, range }) {
     && `In ${nameOf(path)}, the point of "${withPoint[0]}" counts as the decimal mark. If it separates thousands, choose the decimal mark "comma".`;
 }
 
-async function missingField({ path }, { fields, finds }) {
-  if (fields.has(path) || await finds(path, '[{"exists":true}]')) {
+async function missingField({ path }, { records, fields, finds }) {
+  const isPlainJson = !records.some((record) => record.decoded_key || record.decoded_value) && (fields.get('value') ?? []).every(isObject);
+  if (fields.has(path) || await finds(path, '[{"exists":true}]', !isPlainJson)) {
     return undefined;
   }
   const missing = `No recent record has the field ${nameOf(path)}.`;
@@ -122,7 +151,7 @@ async function missingField({ path }, { fields, finds }) {
 async function textField({ path, operator, value }, { fields, finds }) {
   const values = fields.get(path)?.filter((each) => each !== null && each !== '') ?? [];
   if (!isOrdering(operator) || !values.length || values.some((each) => typeof each !== 'string')
-    || await finds(path, `[{"compare":["<",${operand(value)}]},{"compare":[">=",${operand(value)}]}]`)) {
+    || await finds(path, `[{"compare":["<",${operand(value)}]},{"compare":[">=",${operand(value)}]}]`, true)) {
     return undefined;
   }
   const example = values[0].replace(new RegExp(`^(.{${MAX_SHOWN}}).+`, 'su'), '$1…');

@@ -249,7 +249,8 @@ export class RecordTable {
   }
 
   async #showHints({ from, to, partition, decimal_mark: mark }, hasRecords, signal) {
-    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, this.search.read().conditions, hasRecords, signal)
+    const ignoresCase = this.search.ignoreCase.control.checked;
+    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, this.search.read().conditions, hasRecords, signal, ignoresCase)
       .catch(() => []); // the answer stays right without them
     if (!signal.aborted) {
       this.hints.textContent = hints.join('\n');

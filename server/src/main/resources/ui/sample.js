@@ -28,7 +28,7 @@ export async function sample(topic, range, signal) {
     }
     record.headers.forEach(({ name, text = '' }) => add(`headers.${name}`, parse(text)));
   }
-  return { records, fields, isEmpty: !records.length && !more };
+  return { records, fields, isWhole: !more, isEmpty: !records.length && !more };
 }
 
 export const isObject = (value) => typeof value === 'object' && value !== null;

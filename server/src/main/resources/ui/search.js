@@ -1,10 +1,10 @@
-import { dependsOnFields, isNumber, nameOf, parameters, quoted, readSearch, unreadBound, warning } from './conditions.js';
+import { dependsOnFields, isNumber, nameOf, needsCase, parameters, quoted, readSearch, unreadBound, warning } from './conditions.js';
 import { button, checkbox, h, options, redraw } from './dom.js';
 import { number } from './format.js';
 import { sample } from './sample.js';
 
 const TYPING_PAUSE_MS = 250;
-const NO_TEXT = 'Ignore case applies only to a text, not to a condition.';
+const NEEDS_CASE = 'Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.';
 const ONLY_POINT = 'In a condition, a point is always the decimal mark. Write thousands without it.';
 const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5' };
 const OLD_API = '. The API is of an older release, so this can miss records: it compares no text as a number or a time, '
@@ -41,7 +41,7 @@ export class SearchBox {
   /** Returns the search as parameters of a range. Without a search, all are undefined. */
   query() {
     const { conditions, search } = this.read();
-    const { key, filters } = parameters(conditions, this.#compares);
+    const { key, filters } = parameters(conditions, this.#compares, this.ignoreCase.control.checked);
     return {
       key, filters, search, ignore_case: (search && this.ignoreCase.control.checked) || undefined, decimal_mark: (filters && this.mark.value) || undefined,
     };
@@ -50,12 +50,17 @@ export class SearchBox {
   /** Returns the search as `readSearch` does. */
   read() {
     const typed = this.input.value;
-    const reading = readSearch(typed, this.fields);
+    const reading = this.#reading();
     const asText = { conditions: [], search: typed || undefined };
     if (this.onlyText.control.checked) {
       return asText;
     }
     return reading.refusal ? { ...asText, refusal: reading.refusal } : reading;
+  }
+
+  #reading() {
+    const reading = readSearch(this.input.value, this.fields);
+    return { ...reading, refusal: reading.refusal || (this.ignoreCase.control.checked && reading.conditions.some(needsCase) && NEEDS_CASE) };
   }
 
   /** Offers another reading of the typed words, if they have one and the answer is empty. */
@@ -140,7 +145,7 @@ export class SearchBox {
   }
 
   #explain() {
-    const { conditions, search, refusal } = readSearch(this.input.value, this.fields);
+    const { conditions, search, refusal } = this.#reading();
     const warnings = [unreadBound(search, this.fields), ...conditions.map((each) => warning(each) && (unreadBound(each.value, this.fields) ?? warning(each)))];
     this.hint.hidden = !refusal && !warnings[0] && !conditions.length && (search ?? '') === this.input.value;
     this.reading.hidden = this.onlyText.control.checked || Boolean(refusal);
@@ -149,7 +154,7 @@ export class SearchBox {
       conditions.map(({ text, beginsAlternative }, i) => [i > 0 && (beginsAlternative ? ', or with ' : ' and '), h('code', {}, text)]),
       search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
       !this.#compares && OLD_API,
-      [...warnings, this.ignoreCase.control.checked && !search && NO_TEXT].map((text) => text && h('div', {}, text)),
+      warnings.map((text) => text && h('div', {}, text)),
       this.mark.value === 'comma' && conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && h('div', {}, ONLY_POINT),
       this.offer]);
   }

@@ -72,7 +72,9 @@ final class RangePoll {
         Duration retryAfter = Duration.ofMillis(Math.max(0, pauseMs - maxWait.toMillis()));
         // The earlier tries had nothing to report, so the token of this one names the whole answer.
         Optional<RangePage.Start> start = page.start()
-                .map(fixed -> hasOwnToken ? new RangePage.Start(fixed.topicId(), fixed.endOffsets(), token) : fixed);
+                .map(fixed -> hasOwnToken
+                        ? new RangePage.Start(fixed.topicId(), fixed.endOffsets(), token, fixed.heldBack())
+                        : fixed);
         hasOwnToken |= start.flatMap(RangePage.Start::token).isPresent();
         uncompared = uncompared.plus(page.uncompared());
         ApiReply reply = answer.writer()

@@ -140,8 +140,12 @@ final class TimeRangeRoutes {
                     PageLimits limits = isBinary
                             ? BinaryRangePage.limits(limit, invocation.deadline())
                             : json.limits(limit, invocation.deadline());
-                    RangePage found = HttpErrorConverter.valueOf(
-                            tidemark.readRange(queries.get(), next, limits.withPageBytes(pageBytes), searched));
+                    int roomBytes = limits.maxBytes()
+                            - (selection.isolation() == IsolationLevel.READ_COMMITTED
+                                    ? RangePageJson.MAX_HELD_BACK_BYTES
+                                    : 0);
+                    RangePage found = HttpErrorConverter.valueOf(tidemark.readRange(
+                            queries.get(), next, limits.withPageBytes(Math.min(pageBytes, roomBytes)), searched));
                     invocation.add(InvocationMetric.RECORDS, found.records().size());
                     return new RangePoll.Answer(
                             found,
@@ -278,6 +282,9 @@ final class TimeRangeRoutes {
                 .ifPresent(bytes -> json.put("max_parallel", maxParallel).put("read_bytes", bytes));
         if (histogram.uncompared().count() > 0) {
             json.set("uncompared", RangePageJson.uncompared(histogram.uncompared()));
+        }
+        if (!histogram.heldBack().isEmpty()) {
+            json.set("held_back", RangePageJson.heldBack(histogram.heldBack()));
         }
         ArrayNode data = json.putArray("data");
         histogram

@@ -10,9 +10,14 @@ import java.util.OptionalLong;
  * @param nextToken present if another call can count further. Its histogram replaces this one.
  * @param uncompared of the records that this call and those before it have passed
  * @param readBytes the stored bytes that this call has read; only for a search that goes on, and has not used the key index
+ * @param heldBack the partitions that end early for this count, in their order; only in the first call
  */
 public record Histogram(
-        List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared, OptionalLong readBytes) {
+        List<Bucket> buckets,
+        Optional<String> nextToken,
+        Uncompared uncompared,
+        OptionalLong readBytes,
+        List<HeldBack> heldBack) {
     public static final int MAX_BUCKETS = 1_000;
 
     /**
@@ -23,6 +28,12 @@ public record Histogram(
 
     public Histogram {
         buckets = List.copyOf(buckets);
+        heldBack = List.copyOf(heldBack);
+    }
+
+    /** Creates a histogram that names no open transaction. */
+    public Histogram(List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared, OptionalLong readBytes) {
+        this(buckets, nextToken, uncompared, readBytes, List.of());
     }
 
     /** Creates a histogram that does not say how much it has read. */

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
 
 /** Counts the matches of a query in buckets, for one page of a histogram. Used once. */
@@ -24,6 +26,9 @@ final class HistogramCounter {
     private final List<Integer> partitions;
     private final ReadBudget counting;
     private final ReadBudget estimating;
+
+    private final Map<Integer, HeldBack> heldBack = new ConcurrentSkipListMap<>();
+    private boolean isFirstPage;
 
     HistogramCounter(
             TopicSnapshots snapshots,
@@ -43,6 +48,7 @@ final class HistogramCounter {
 
     /** Fixes the buckets. */
     ResultOrError<CountProgress> begin() {
+        isFirstPage = true;
         return emptyCounts().map(counts -> new CountProgress(counts, List.of(), 0, Uncompared.NONE));
     }
 
@@ -73,7 +79,8 @@ final class HistogramCounter {
             }
         }
         bounds.addAll(counted);
-        Histogram histogram = new Histogram(bounds.buckets(), Optional.empty(), uncompared);
+        Histogram histogram = new Histogram(
+                bounds.buckets(), Optional.empty(), uncompared, OptionalLong.empty(), List.copyOf(heldBack.values()));
         return begun.isEmpty() || histogram.isExact()
                 ? histogram
                 : new Histogram(
@@ -84,18 +91,22 @@ final class HistogramCounter {
                                 bucketing,
                                 new CountProgress(counted, begun, nextPartition, uncompared))),
                         uncompared,
-                        query.testsContent() ? snapshots.readBytes(query, counting) : OptionalLong.empty());
+                        query.testsContent() ? snapshots.readBytes(query, counting) : OptionalLong.empty(),
+                        histogram.heldBack());
     }
 
     private PartitionCounter.Result count(PartitionTurn turn, Duty duty, BucketCounts buckets, int sharing) {
-        return snapshots.read(
-                turn.partition(),
-                snapshot -> new PartitionCounter(query, buckets, counting, sharing, duty, snapshots)
-                        .count(
-                                snapshot,
-                                turn.cursor().orElseGet(() -> PartitionCursor.first(snapshot, query, buckets.times())),
-                                estimating,
-                                snapshots.newSearch(query, estimating)));
+        return snapshots.read(turn.partition(), snapshot -> {
+            if (isFirstPage) {
+                HeldBack.of(snapshot, selection).ifPresent(held -> heldBack.put(turn.partition(), held));
+            }
+            return new PartitionCounter(query, buckets, counting, sharing, duty, snapshots)
+                    .count(
+                            snapshot,
+                            turn.cursor().orElseGet(() -> PartitionCursor.first(snapshot, query, buckets.times())),
+                            estimating,
+                            snapshots.newSearch(query, estimating));
+        });
     }
 
     /** A missing bound comes from the records, and is rounded to a whole bucket. */

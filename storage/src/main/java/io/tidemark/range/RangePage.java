@@ -39,10 +39,18 @@ public record RangePage(
      * @param endOffsets where each selected partition ended for this reader
      * @param token gives this page again, with what was deleted from it meanwhile; only on the first page of a read that
      *     follows or goes backwards
+     * @param heldBack the partitions that end early for this reader, in their order
      */
-    public record Start(TopicId topicId, Map<Integer, Long> endOffsets, Optional<String> token) {
+    public record Start(
+            TopicId topicId, Map<Integer, Long> endOffsets, Optional<String> token, List<HeldBack> heldBack) {
         public Start {
             endOffsets = Map.copyOf(endOffsets);
+            heldBack = List.copyOf(heldBack);
+        }
+
+        /** Creates a start at which no transaction is open. */
+        public Start(TopicId topicId, Map<Integer, Long> endOffsets, Optional<String> token) {
+            this(topicId, endOffsets, token, List.of());
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -35,6 +36,8 @@ final class RangeReader {
 
     /** The time of the newest append that a head of this page shows. */
     private final LongAccumulator lastAppendMs = new LongAccumulator(Math::max, 0);
+
+    private final Map<Integer, HeldBack> heldBack = new ConcurrentSkipListMap<>();
 
     RangeReader(
             TopicSnapshots snapshots,
@@ -87,7 +90,8 @@ final class RangeReader {
         return new RangePage.Start(
                 snapshots.topic().id(),
                 ends(cursors),
-                hasToken ? Optional.of(PageToken.encode(snapshots.topic(), query, cursors)) : Optional.empty());
+                hasToken ? Optional.of(PageToken.encode(snapshots.topic(), query, cursors)) : Optional.empty(),
+                List.copyOf(heldBack.values()));
     }
 
     RangePage nextPage(List<PartitionCursor> cursors) {
@@ -127,6 +131,7 @@ final class RangeReader {
             PartitionCursor cursor = offset.map(next -> new PartitionCursor(
                             partition, next, Math.max(next, LogStretch.endOf(snapshot, isolation)), times.lowestMs()))
                     .orElseGet(() -> PartitionCursor.first(snapshot, query, times));
+            HeldBack.of(snapshot, query.selection()).ifPresent(held -> heldBack.put(partition, held));
             return scanner(cursor, Optional.of(snapshot), partitions.size());
         });
     }

@@ -1,9 +1,11 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.range.HeldBack;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeRecord;
@@ -14,6 +16,7 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -21,6 +24,9 @@ import java.util.TreeMap;
 public final class RangePageJson {
     /** The room for the token and the lost offsets of 1,000 partitions, or for two tokens and their end offsets. */
     public static final int MAX_PROGRESS_BYTES = 130_000;
+
+    /** The room for the held back offsets of 1,000 partitions. A committed read takes it from that of its records. */
+    public static final int MAX_HELD_BACK_BYTES = 80_000;
 
     static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - MAX_PROGRESS_BYTES;
 
@@ -153,6 +159,15 @@ public final class RangePageJson {
         return json;
     }
 
+    public static ArrayNode heldBack(List<HeldBack> partitions) {
+        ArrayNode json = StrictJsonMapper.object().arrayNode();
+        partitions.forEach(held -> json.addObject()
+                .put("partition_id", held.partition())
+                .put("offsets", held.offsets())
+                .put("may_be_in_range", held.mayBeInRange()));
+        return json;
+    }
+
     private static void writeStart(JsonGenerator json, RangePage page) throws IOException {
         if (page.start().isEmpty()) {
             return;
@@ -167,6 +182,9 @@ public final class RangePageJson {
             json.writeEndObject();
         }
         json.writeEndArray();
+        if (!start.heldBack().isEmpty()) {
+            json.writeObjectField("held_back", heldBack(start.heldBack()));
+        }
         if (start.token().isPresent()) {
             json.writeStringField("page_token", start.token().get());
         }

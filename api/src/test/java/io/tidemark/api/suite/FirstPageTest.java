@@ -10,18 +10,25 @@ import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.range.HeldBack;
+import io.tidemark.record.Bytes;
+import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.Item;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the fields of a page that fixes the ends of a time range. */
@@ -98,6 +105,58 @@ abstract class FirstPageTest {
                 .toIterable()
                 .contains("lost")
                 .doesNotContain("end_offsets");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "records?limit=1, true",
+        "records?order=newest&key=none, true",
+        "records?follow=true&key=none&max_wait_ms=50, true",
+        "records?from=6&to=8, true",
+        "records?to=7, false",
+        "records?from=2100-01-01, false",
+        "histogram?search=none, true",
+        "histogram?from=0&to=7, false"
+    })
+    void committedAnswerNamesWhatAnOpenTransactionHoldsBack(String query, boolean mayBeInRange) {
+        String committed = TOPICS + "/orders/" + query + "&isolation_level=read_committed";
+        TransactionWritingProcess writer = new TransactionWritingProcess(env);
+        writer.produce(1, RawBatchBuilder.transactional(RawBatchBuilder.idAndSequence(7, 0, 0), "open", 7));
+        api.post(RECORDS, "{\"partition_id\":1,\"timestamp\":7}".repeat(2));
+
+        assertThat(api.get(committed).json().path("held_back"))
+                .hasToString("[{\"partition_id\":1,\"offsets\":3,\"may_be_in_range\":" + mayBeInRange + "}]");
+        assertThat(api.get(committed + "&partition=0").json().has("held_back")).isFalse();
+        assertThat(api.get(TOPICS + "/orders/" + query).json().has("held_back")).isFalse();
+        writer.commit(1, TransactionWritingProcess.transaction(7, 0));
+        assertThat(api.get(committed).json().has("held_back")).isFalse();
+    }
+
+    @Test
+    void heldBackTimesAreFoundBelowTheTailUpToALimit() {
+        new TransactionWritingProcess(env).write(2, TransactionWritingProcess.transaction(7, 0), 0);
+        api.post(RECORDS, "{\"partition_id\":2,\"timestamp\":7}");
+        IntConsumer appendOthers = count ->
+                IntStream.range(0, count).forEach(i -> api.post(RECORDS, "{\"partition_id\":2,\"timestamp\":9}"));
+        Predicate<String> mayBeIn = range -> api.get(RECORDS + "?isolation_level=read_committed&" + range)
+                .json()
+                .requiredAt("/held_back/0/may_be_in_range")
+                .asBoolean();
+
+        appendOthers.accept(50);
+        assertThat(mayBeIn).accepts("from=7&to=8").rejects("from=8&to=9");
+
+        appendOthers.accept(1_020);
+        assertThat(mayBeIn).accepts("from=8&to=9");
+    }
+
+    @Test
+    void heldBackOffsetsOfAThousandPartitionsFitIntoTheirRoom() {
+        List<HeldBack> all =
+                Collections.nCopies(1_000, new HeldBack(999, 500_000_000_000_000L, /* mayBeInRange= */ false));
+
+        assertThat(GatewayResponse.sizeOf(Bytes.utf8(RangePageJson.heldBack(all).toString())))
+                .isLessThan(RangePageJson.MAX_HELD_BACK_BYTES - 100);
     }
 
     @Test

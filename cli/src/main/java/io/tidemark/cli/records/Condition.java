@@ -115,6 +115,11 @@ record Condition(String path, String operator, String typed) {
         return path.equals("key") && operator.equals("=");
     }
 
+    /** The filters have no operator for {@code !=} in any case, and a key is found by its bytes. */
+    boolean needsCase() {
+        return isKey() || operator.equals("!=");
+    }
+
     /** Returns whether the two are a lower and an upper bound of one field. */
     boolean isOpposite(Condition other) {
         return other.path.equals(path) && (operator + other.operator).matches("<=?>=?|>=?<=?");
@@ -141,10 +146,15 @@ record Condition(String path, String operator, String typed) {
         return value().isTextual() ? List.of(value()) : List.of(value(), TextNode.valueOf(typed));
     }
 
+    /** Returns whether this asks for a text that has only one spelling, unlike a number or a time. */
+    boolean equalsText() {
+        return operator.equals("=") && value().isTextual() && !Comparison.isTime(value().asText());
+    }
+
     private ArrayNode allowed() {
         JsonNode value = value();
         ArrayNode allowed = NODES.arrayNode();
-        if (operator.equals("=") && value.isTextual() && !Comparison.isTime(value.asText())) {
+        if (equalsText()) {
             return allowed.add(value);
         }
         ArrayNode pairs = allowed.addObject().putArray(Comparison.NAME);
@@ -226,11 +236,26 @@ record Condition(String path, String operator, String typed) {
                 .set(names[0], names.length == 1 ? allowed : NODES.objectNode().set(names[1], allowed));
     }
 
+    ArrayNode allowedText(boolean ignoresCase) {
+        ArrayNode allowed = NODES.arrayNode().add(text());
+        return ignoresCase ? inAnyCase(allowed) : allowed;
+    }
+
+    /** Only the lists of {@code =} have plain texts. */
+    private static ArrayNode inAnyCase(ArrayNode allowed) {
+        ArrayNode caseless = NODES.arrayNode();
+        allowed.forEach(entry -> caseless.add(
+                entry.isTextual() && !entry.asText().isEmpty()
+                        ? NODES.objectNode().set("equals-ignore-case", entry)
+                        : entry));
+        return caseless;
+    }
+
     /** Returns filters for the records that meet this condition, and also match one of these filters, if there are any. */
-    ArrayNode and(ArrayNode filters, List<Condition> conditions, boolean apiCompares) {
+    ArrayNode and(ArrayNode filters, List<Condition> conditions, boolean apiCompares, boolean ignoresCase) {
         ArrayNode all = filters;
         for (ArrayNode allowed : apiCompares ? allowedAmong(conditions) : allowedByLambda()) {
-            ObjectNode pattern = pattern(path, allowed);
+            ObjectNode pattern = pattern(path, ignoresCase ? inAnyCase(allowed) : allowed);
             all = NODES.arrayNode().add(all.isEmpty() ? pattern : pattern.set("$or", all));
         }
         return all;

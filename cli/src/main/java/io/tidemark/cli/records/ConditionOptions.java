@@ -44,6 +44,12 @@ final class ConditionOptions {
     List<Condition.AnyOf> where = new ArrayList<>();
 
     @Option(
+            names = "--where-ignore-case",
+            description =
+                    "= in --where takes capital and small letters as equal. It goes neither with != nor with key=")
+    boolean ignoresCase;
+
+    @Option(
             names = "--filters",
             paramLabel = "JSON",
             converter = Filters.Converter.class,
@@ -78,7 +84,18 @@ final class ConditionOptions {
         }
     }
 
+    /** Throws if the options do not go together. */
     void warnOfMistakes() {
+        if (ignoresCase && conditions().anyMatch(Condition::needsCase)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--where-ignore-case goes neither with != nor with key=. Leave it out, and name each spelling; --key finds an exact key");
+        }
+        if (ignoresCase && where.isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("tidemark: --where-ignore-case applies only to --where, so it has no effect here");
+        }
         conditions()
                 .flatMap(condition -> condition.warning().stream())
                 .forEach(warning -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning)));
@@ -155,7 +172,7 @@ final class ConditionOptions {
     private ArrayNode allOf(List<Condition> conditions, ArrayNode inner) {
         ArrayNode all = inner;
         for (Condition condition : conditions) {
-            all = condition.and(all, conditions, apiCompares);
+            all = condition.and(all, conditions, apiCompares, ignoresCase);
         }
         return all;
     }

@@ -78,6 +78,8 @@ public final class HistogramCommand implements Runnable {
     @Mixin
     ConnectionOptions connection;
 
+    private final HeldBackWarning heldBack = new HeldBackWarning();
+
     enum Unit {
         MINUTE,
         HOUR,
@@ -118,8 +120,9 @@ public final class HistogramCommand implements Runnable {
         UncomparedWarning uncompared = new UncomparedWarning(conditions);
         uncompared.add(histogram);
         uncompared.print();
+        heldBack.print(spec.commandLine().getErr());
         hints.print(largest > 0);
-        if (largest == 0 && listing.isTable() && isSearch() && Terminal.showsErrors()) {
+        if (largest == 0 && heldBack.isEmpty() && listing.isTable() && isSearch() && Terminal.showsErrors()) {
             hints.whyEmpty(filter).ifPresent(spec.commandLine().getErr()::println);
         }
     }
@@ -180,6 +183,7 @@ public final class HistogramCommand implements Runnable {
                     query.putAll(selected);
                     return api.json(ApiCall.get(range.source.path() + "/histogram", query));
                 });
+                heldBack.add(histogram);
                 if (!histogram.has("next_page_token") || (!isSearch() && !exact)) {
                     return histogram;
                 }

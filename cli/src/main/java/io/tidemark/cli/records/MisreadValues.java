@@ -3,6 +3,7 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.delivery.Comparison;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
                 || texts(condition).findAny().isEmpty()) {
             return Optional.empty();
         }
-        // No value is both, so the API goes through the whole sample.
+        // No value is both, so the API goes through the whole sample. Without its answer, only a word is certain.
         ArrayNode never = JsonNodeFactory.instance.arrayNode();
         never.addObject()
                 .putArray(Comparison.NAME)
@@ -31,7 +32,12 @@ record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
                 .add(value)
                 .add("!=")
                 .add(value);
-        return Optional.of(newest.findInSample(condition.path(), never).fields().at("/uncompared/example/value"))
+        return newest.findInSample(condition.path(), never)
+                .map(page -> page.fields().at("/uncompared/example/value"))
+                .or(() -> texts(condition)
+                        .filter(text -> text.matches("(?i)(?!.*(nan|inf))\\pL\\D{0,59}"))
+                        .findFirst()
+                        .map(TextNode::valueOf))
                 .filter(JsonNode::isTextual)
                 .map(example -> condition.with("!=", condition.typed())
                         + " also finds each value that it cannot compare, such as " + example + ".");
@@ -51,8 +57,6 @@ record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
     }
 
     private Stream<String> texts(Condition condition) {
-        return newest.sample().valuesAt(Condition.fullPath(condition.path())).stream()
-                .filter(JsonNode::isTextual)
-                .map(JsonNode::asText);
+        return newest.sample().textsAt(Condition.fullPath(condition.path()));
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
 import java.time.Instant;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,6 +20,8 @@ final class NewestRecords {
     private final ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", "newest");
     private Optional<RecordSample> sample = Optional.empty();
     private boolean isRangeEmpty;
+    private boolean isWholeRange;
+    private boolean mayScan = true;
 
     /** @param range the parameters of the API for the times and partitions of the search */
     NewestRecords(ApiClient api, SourceOptions source, Map<String, String> range, ConditionOptions conditions) {
@@ -34,10 +37,16 @@ final class NewestRecords {
         if (sample.isEmpty()) {
             RecordPage page = read(query.put("limit", RECORDS));
             isRangeEmpty = page.records().isEmpty() && !page.fields().has("next_page_token");
+            isWholeRange = !page.fields().has("next_page_token");
             sample = Optional.of(
                     new RecordSample((isRangeEmpty ? read(query.remove(List.of("from", "to"))) : page).records()));
         }
         return sample.get();
+    }
+
+    /** A search that has found records must not pay for a second scan. From now on, a question that needs one gets no answer. */
+    void avoidScans() {
+        mayScan = false;
     }
 
     /** Returns false until the sample is read. */
@@ -45,26 +54,31 @@ final class NewestRecords {
         return isRangeEmpty;
     }
 
-    /** Asks the API about the times of the sample. It knows what a schema leaves out of the JSON, or shows as a text. */
-    boolean sampleHas(String path, ArrayNode allowed) {
-        return !findInSample(path, allowed).records().isEmpty();
+    /** Only the API knows what a schema leaves out of the JSON, or shows as a text. */
+    Optional<Boolean> sampleHas(String path, ArrayNode allowed) {
+        return findInSample(path, allowed).map(page -> !page.records().isEmpty());
     }
 
-    RecordPage findInSample(String path, ArrayNode allowed) {
-        long oldestMs = sample().records().stream()
-                .mapToLong(ReadRecord::timestampMs)
-                .min()
-                .orElse(-1);
+    /** Asks the API about the times of the sample. Unless it is sorted by time, most other records may have them too. */
+    Optional<RecordPage> findInSample(String path, ArrayNode allowed) {
+        LongSummaryStatistics times =
+                sample().records().stream().mapToLong(ReadRecord::timestampMs).summaryStatistics();
+        if (!mayScan && !isWholeRange && !sample().isSortedByTime()) {
+            return Optional.empty();
+        }
         ObjectNode probe = probe(path, allowed);
-        return read(
-                oldestMs < 0
-                        ? probe
-                        : probe.put("from", Instant.ofEpochMilli(oldestMs).toString()));
+        if (times.getCount() > 0 && times.getMin() >= 0) {
+            probe.put("from", Instant.ofEpochMilli(times.getMin()).toString())
+                    .put(
+                            "to",
+                            Instant.ofEpochMilli(times.getMax()).plusMillis(1).toString());
+        }
+        return Optional.of(read(probe));
     }
 
     /** Looks for one record, as far back as one request gets. */
-    RecordPage find(String path, ArrayNode allowed) {
-        return read(probe(path, allowed));
+    Optional<RecordPage> find(String path, ArrayNode allowed) {
+        return mayScan ? Optional.of(read(probe(path, allowed))) : Optional.empty();
     }
 
     private ObjectNode probe(String path, ArrayNode allowed) {

@@ -67,6 +67,11 @@ final class PartitionTail {
         return partition;
     }
 
+    /** Returns how many offsets at the end it leaves out, because a transaction was open when it was created. */
+    long heldBack() {
+        return highWatermark - end;
+    }
+
     /** Returns whether it has read up to where the partition ended when this reader was created. */
     boolean isAtEnd() {
         return next >= end;

@@ -102,6 +102,7 @@ public final class ReadCommand implements Runnable {
     @Mixin
     ConnectionOptions connection;
 
+    private final HeldBackWarning heldBack = new HeldBackWarning();
     private Optional<TypedOffset> offset = Optional.empty();
     private long gaps;
     private Optional<ReadRecord> previous = Optional.empty();
@@ -136,12 +137,20 @@ public final class ReadCommand implements Runnable {
         Map<String, String> selected = range.parameters(times);
         ApiClient api = connection.connect();
         SearchHints hints = new SearchHints(api, range.source, selected, conditions);
-        long count = offset.isPresent() && !needsRange
-                ? readFrom(api, offset.get(), printer)
-                : readRange(api, selected, printer, hints);
+        long count;
+        try {
+            count = offset.isPresent() && !needsRange
+                    ? readFrom(api, offset.get(), printer)
+                    : readRange(api, selected, printer, hints);
+        } finally {
+            // A read that follows gets these records when their transaction has ended.
+            if (!follow) {
+                heldBack.print(spec.commandLine().getErr());
+            }
+        }
         hints.print(count > 0);
         printer.warnOfUnseenFields(spec.commandLine().getErr());
-        if (count == 0 && Terminal.showsErrors()) {
+        if (count == 0 && heldBack.isEmpty() && Terminal.showsErrors()) {
             whyEmpty(hints).ifPresent(spec.commandLine().getErr()::println);
         }
         if (gaps > 0) {
@@ -183,6 +192,7 @@ public final class ReadCommand implements Runnable {
             throw new CommandFailure("Each partition has its own offsets, so --offset needs one --partition.");
         }
         partitions.forEach(partition -> partition.seek(first));
+        heldBack.add(partitions);
         AtomicLong count = new AtomicLong();
         PartitionMixer mixer = new PartitionMixer(partitions, records -> {
             synchronized (printer) {
@@ -227,6 +237,7 @@ public final class ReadCommand implements Runnable {
                         .map(token -> request(pages, query.put("page_token", token), limit - read, pause));
                 progress.clear();
                 uncompared.add(page.fields());
+                heldBack.add(page.fields());
                 // A read that follows has no end, and the next program of a pipe can end this one.
                 if (!pause.isZero() || (read > 0 && !Terminal.showsOutput())) {
                     hints.print(read > 0);

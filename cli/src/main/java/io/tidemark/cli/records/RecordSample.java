@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The fields of some records, by paths such as {@code key}, {@code value.user.id} and {@code headers.source}. */
 final class RecordSample {
@@ -58,6 +60,28 @@ final class RecordSample {
 
     List<ReadRecord> records() {
         return records;
+    }
+
+    /** Returns whether the times fall from the first record to the last, never rise, and are all set. */
+    boolean isSortedByTime() {
+        long[] times = records.stream().mapToLong(ReadRecord::timestampMs).toArray();
+        return times.length > 0
+                && times[0] > times[times.length - 1]
+                && times[times.length - 1] >= 0
+                && IntStream.range(1, times.length).allMatch(i -> times[i] <= times[i - 1]);
+    }
+
+    /** Returns whether all values are JSON objects without a schema. The API then sees no other fields in them. */
+    boolean isPlainJson() {
+        return records.stream()
+                        .allMatch(record -> record.key().decoded().isEmpty()
+                                && record.value().decoded().isEmpty())
+                && valuesAt("value").stream().allMatch(JsonNode::isObject);
+    }
+
+    /** Returns the values of a field that are texts. */
+    Stream<String> textsAt(String path) {
+        return valuesAt(path).stream().filter(JsonNode::isTextual).map(JsonNode::asText);
     }
 
     Set<String> paths() {

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -94,6 +95,9 @@ final class SearchHints {
     }
 
     private void findHints(boolean hasRecords) {
+        if (hasRecords) {
+            newest.avoidScans();
+        }
         Set<String> explained = new HashSet<>();
         for (Condition.AnyOf option : conditions.where) {
             List<Condition> all =
@@ -108,6 +112,7 @@ final class SearchHints {
                                         .or(() -> hiddenField(condition))
                                         .or(() -> severalValues(condition, all)))
                         .or(() -> wholePeriod(condition))
+                        .or(() -> otherCase(condition))
                         .or(() ->
                                 isFound ? Optional.empty() : new MisreadValues(newest, conditions).hintFor(condition));
                 if (hint.isPresent()) {
@@ -152,17 +157,45 @@ final class SearchHints {
         if (values.length == 1 || condition.isKey() || !condition.text().equals(condition.typed())) {
             return Optional.empty();
         }
-        RecordPage whole = newest.find(condition.path(), NODES.arrayNode().add(condition.text()));
-        if (!whole.records().isEmpty()) {
+        Optional<RecordPage> whole = newest.find(condition.path(), condition.allowedText(conditions.ignoresCase));
+        if (whole.map(page -> !page.records().isEmpty())
+                .orElseGet(() -> newest.sample()
+                        .textsAt(Condition.fullPath(condition.path()))
+                        .anyMatch(condition.text()::equalsIgnoreCase))) {
             return Optional.empty();
         }
+        boolean isCertain =
+                whole.filter(page -> !page.fields().has("next_page_token")).isPresent();
         String each = Stream.of(values)
                 .map(value -> condition.with(condition.operator(), value))
                 .collect(Collectors.joining(condition.operator().equals("=") ? " or " : " and "));
         return missingField(new Wanted(Condition.fullPath(condition.path()), NODES.arrayNode(), false))
-                .or(() -> Optional.of("No " + (whole.fields().has("next_page_token") ? "recent " : "")
+                .or(() -> Optional.of("No " + (isCertain ? "" : "recent ")
                         + "record has the whole value " + condition.typed() + ". For several values, write " + each
                         + (all.size() > 1 ? " (\"and\" binds tighter than \"or\")" : "")));
+    }
+
+    private Optional<String> otherCase(Condition condition) {
+        String text = condition.text();
+        if (conditions.ignoresCase
+                || !condition.equalsText()
+                || condition.isKey()
+                || text.toLowerCase(Locale.ROOT).equals(text.toUpperCase(Locale.ROOT))) {
+            return Optional.empty();
+        }
+        String path = Condition.fullPath(condition.path());
+        return newest.sample()
+                .textsAt(path)
+                .filter(text::equalsIgnoreCase)
+                .filter(other -> conditions
+                        .conditions()
+                        .noneMatch(named -> Condition.fullPath(named.path()).equals(path)
+                                && named.text().equals(other)))
+                .findFirst()
+                .map(other -> condition.with("=", condition.typed()) + " does not find " + NODES.textNode(other) + ". "
+                        + (conditions.conditions().anyMatch(Condition::needsCase)
+                                ? "Name each spelling, with \"or\"."
+                                : "--where-ignore-case finds it too."));
     }
 
     /** A year, a month or a day is its first moment. With some operators, people mean all of it. */
@@ -194,7 +227,9 @@ final class SearchHints {
                 .add("<")
                 .add(end);
         boolean hasFinerTimes = values.isEmpty()
-                ? !newest.find(condition.path(), inside).records().isEmpty()
+                ? newest.find(condition.path(), inside)
+                        .filter(page -> !page.records().isEmpty())
+                        .isPresent()
                 : values.stream()
                         .anyMatch(value ->
                                 value.length() > period.length() && value.matches("\\d{4}-\\d\\d(-\\d\\d.*)?"));
@@ -235,7 +270,7 @@ final class SearchHints {
         ArrayNode present = NODES.arrayNode().add(NODES.objectNode().put("exists", true));
         if (sample.records().isEmpty()
                 || !sample.valuesAt(field.path()).isEmpty()
-                || newest.sampleHas(field.path(), present)) {
+                || newest.sampleHas(field.path(), present).orElseGet(() -> !sample.isPlainJson())) {
             return Optional.empty();
         }
         String missing = "No recent record has the field " + field.name() + ".";
@@ -270,7 +305,7 @@ final class SearchHints {
         String example = values.get(0).asText().replaceFirst("(?s)^(.{" + MAX_SHOWN_CHARS + "}).+", "$1…");
         return Optional.of("The field " + field.name() + " is a text, such as \"" + example
                         + "\". The search cannot compare that with " + bound.asText() + ".")
-                .filter(any -> !newest.sampleHas(field.path(), comparable));
+                .filter(any -> !newest.sampleHas(field.path(), comparable).orElse(true));
     }
 
     /** Java's serializers write a long, an int or a short as its bytes, the highest first. */

@@ -69,6 +69,10 @@ public final class TailCommand implements Runnable {
                         return true;
                     })
                     .follow();
+        } else {
+            HeldBackWarning heldBack = new HeldBackWarning();
+            heldBack.add(partitions);
+            heldBack.print(spec.commandLine().getErr());
         }
     }
 

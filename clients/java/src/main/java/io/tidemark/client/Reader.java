@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Reads a time range page by page, or follows a topic. Other threads may only close it, or ask for its position. */
 final class Reader implements Iterator<TopicRecord> {
@@ -29,6 +31,7 @@ final class Reader implements Iterator<TopicRecord> {
     private long skipped;
 
     private int pagesWithRecords;
+    private volatile Map<Integer, Long> heldBack = Map.of();
 
     private record Current(Cursor start, Page page, PageCursors cursors) {}
 
@@ -56,6 +59,10 @@ final class Reader implements Iterator<TopicRecord> {
                         .map(end -> start.at(end.nextToken(), true))
                         .orElse(start)
                 : start;
+    }
+
+    Map<Integer, Long> heldBack() {
+        return heldBack;
     }
 
     Witness witness() {
@@ -153,6 +160,15 @@ final class Reader implements Iterator<TopicRecord> {
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
         Warnings.ifUncompared(start, fetched.progress().path("uncompared"));
+        if (fetched.progress().has("end_offsets")) {
+            heldBack = fetched.progress()
+                    .path("held_back")
+                    .valueStream()
+                    .filter(held -> held.path("may_be_in_range").asBoolean())
+                    .collect(Collectors.toUnmodifiableMap(
+                            held -> held.path("partition_id").asInt(),
+                            held -> held.path("offsets").asLong()));
+        }
         witness.see(fetched);
         PageCursors cursors = new PageCursors(start, fetched);
         page = Optional.of(new Current(start, fetched, cursors));

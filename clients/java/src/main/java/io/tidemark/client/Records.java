@@ -1,6 +1,7 @@
 package io.tidemark.client;
 
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -44,6 +45,14 @@ public final class Records implements Iterable<TopicRecord>, AutoCloseable {
      */
     public String cursor() {
         return Cursor.textOf(latest.resumable());
+    }
+
+    /**
+     * Returns for each partition how many offsets the latest loop leaves out, because a transaction is open. It has only
+     * those whose records may have times in the range, and is empty until the loop has begun.
+     */
+    public Map<Integer, Long> heldBack() {
+        return latest.heldBack();
     }
 
     /** Ends the latest loop, and its request. Any thread may call it. */

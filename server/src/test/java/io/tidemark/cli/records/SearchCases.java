@@ -183,6 +183,11 @@ public final class SearchCases {
         paid    | sent<=2022-06-15                  | 0 1
         paid    | sent<2023                         | 0 1 2
         paid    | city=Oslo and in or out=out       | 3         | --where=city=Oslo and 'in or out'=out
+        cases   | borough=Croydon                   | 0 ~ borough=Croydon does not find 'CROYDON'
+        cases   | borough=croydon                   | borough=croydon does not find 'CROYDON'
+        cases   | borough=Croydon and n!=5          | 0 ~ Name each spelling
+        cases   | borough=Croydon or borough=CROYDON | 0 1
+        cases   | borough=Brent                     | 2
         lines   | level=error                       | Their values are not JSON objects.
         longs   | key=42                            | base64:AAAAAAAAACo=
         longs   | key=-2                            | base64://////////4=
@@ -281,6 +286,12 @@ public final class SearchCases {
                 paid.formatted("n/a", "Oslo", "2023-01-01", 3, "out"),
                 paid.formatted("", "Rome", "", 4, "in"));
         create(post, "counts", json("{'n':'1.200','kg':'1.250'}"), json("{'n':'950','kg':'0.750'}"));
+        create(
+                post,
+                "cases",
+                json("{'borough':'Croydon','n':1,'note':'Ä \\'b\\' *'}"),
+                json("{'borough':'CROYDON','n':2,'note':'ä \\'B\\' *'}"),
+                json("{'borough':'Brent','n':3,'note':''}"));
         create(post, "lines", text("12:00 level=error"));
         create(post, "nothing");
         create(post, "longs");

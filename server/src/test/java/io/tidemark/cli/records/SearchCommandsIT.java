@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,12 +42,16 @@ class SearchCommandsIT {
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
+    private static final ApiClient API = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + SERVER.url())
+            .connect();
+
     @BeforeAll
     static void createTopics() {
-        ApiClient api = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + SERVER.url())
-                .connect();
-        SearchCases.createTopics((path, body) ->
-                api.json(ApiCall.json("POST", "/" + path, StrictJsonMapper.read(body.replace('\'', '"')))));
+        SearchCases.createTopics(SearchCommandsIT::post);
+    }
+
+    private static JsonNode post(String path, String body) {
+        return API.json(ApiCall.json("POST", "/" + path, StrictJsonMapper.read(body.replace('\'', '"'))));
     }
 
     @ParameterizedTest
@@ -101,6 +107,115 @@ class SearchCommandsIT {
         """)
     void emptyAnswerOnATerminalNamesTheFirstTrueReason(String line, String reason) {
         assertThat(onTerminal(line.split(" ", -1)).err()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        borough=croydon                 | 0 1
+        borough=croydon and n>1         | 1
+        borough=BRENT or n=1.0          | 0 2
+        note="ä \\"b\\" *"                | 0 1
+        note=                           | 2
+        """)
+    void whereIgnoreCaseFindsEachSpellingWithoutAHint(String where, String offsets) {
+        CommandResult result = run("read", "cases", "--where=" + where, "--where-ignore-case");
+
+        assertThat(offsets(result)).isEqualTo(offsets);
+        assertThat(result.err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "histogram"})
+    void whereIgnoreCaseIsOfferedAndRefusesWhatItCannotDo(String command) {
+        assertThat(run(command, "cases", "--where=borough=Croydon").err()).contains("--where-ignore-case finds it too");
+        assertThat(run(command, "cases", "--where-ignore-case").err()).contains("has no effect");
+        for (String where : List.of("borough!=Brent", "key=K0", "n=1 or n!=2")) {
+            CommandResult result = run(command, "cases", "--where=" + where, "--where-ignore-case");
+            assertThat(result.status()).isEqualTo(2);
+            assertThat(result.err()).contains("goes neither with != nor with key=");
+        }
+    }
+
+    /** The times of the records are equal, or run backwards, or are sorted. Only the first has the field {@code order}. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, -1, 1})
+    void readThatFindsRecordsScansOnceWhateverItsHints(int step) throws IOException {
+        String topic = "scanned" + step;
+        post("topics", "{'topic_name':'" + topic + "','configs':[{'name':'retention.ms','value':'-1'}]}");
+        post(
+                "topics/" + topic + "/records:batch",
+                IntStream.range(0, 300)
+                        .mapToObj(n -> "{'id':'%d','timestamp':%d,'value':{'type':'JSON','data':{%s'size':'n/a'}}}"
+                                .formatted(n, 1_700_000_000_000L + (long) n * step, n == 0 ? "'order':1234," : ""))
+                        .collect(Collectors.joining(",", "{'entries':[", "]}")));
+        Map<String, String> hints = Map.of(
+                "order=1234", "",
+                "order<=2022", "",
+                "order=1234 or sise=1", "Did you mean size?",
+                "order=1234 or size>1", "left out",
+                "size!=S or M", "For several values",
+                "size!=5", "such as \"n/a\"");
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            List<String> searches = new CopyOnWriteArrayList<>();
+            proxy.refuse(500, request -> request.contains("filters") && !searches.add(request));
+            hints.forEach((where, hint) -> {
+                searches.clear();
+
+                CommandResult result = CommandResult.of("read", topic, "--where=" + where, "--url=" + proxy.url());
+
+                assertThat(offsets(result)).startsWith("0");
+                assertThat(result.err()).contains(hint);
+                assertThat(searches)
+                        .as(where)
+                        .filteredOn(request -> step < 1 || !request.contains("\"from\":\"2023-11-14T22:13:20.200Z\""))
+                        .hasSize(1);
+            });
+        }
+    }
+
+    @Test
+    void quotedAddressAlsoMatchesWithLeadingZeros() {
+        post("topics", "{'topic_name':'hosts'}");
+        Stream.of("10.0.0.1", "010.0.0.1", "10.0.0.2")
+                .forEach(ip -> post("topics/hosts/records", "{'value':{'type':'JSON','data':{'ip':'" + ip + "'}}}"));
+
+        assertThat(offsets(run("read", "hosts", "--filters=[{\"value\":{\"ip\":[\"10.0.0.1\"]}}]")))
+                .isEqualTo("0 1");
+        assertThat(offsets(run("read", "hosts", "--filters=[{\"value\":{\"ip\":[{\"wildcard\":\"10.0.0.1\"}]}}]")))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void openTransactionGetsOneLineIfItMayHideRecordsOfTheRange() {
+        post("topics", "{'topic_name':'held'}");
+        post("topics/held/records", "{'value':{'type':'STRING','data':'order'}}");
+        String producer =
+                post("producers", "{'transactional_id':'held'}").toString().replaceAll("[{}]", "");
+        post("topics/held/records", "{'transactional_id':'held','base_sequence':0,'partition_id':0," + producer + "}");
+        IntStream.range(0, 2).forEach(i -> post("topics/held/records", "{'value':{'type':'STRING','data':'refund'}}"));
+
+        for (String line : List.of(
+                "read held --grep=refund",
+                "read held --format=value",
+                "read held -o=-1",
+                "histogram held --grep=refund",
+                "tail held")) {
+            for (CommandResult result : List.of(run(line.split(" ", -1)), onTerminal(line.split(" ", -1)))) {
+                assertThat(result.status()).isZero();
+                assertThat(result.err())
+                        .as(line)
+                        .hasLineCount(1)
+                        .contains("3 offsets of partition 0", "--uncommitted", "may yet be aborted");
+            }
+        }
+        for (String line : List.of(
+                "read held --uncommitted",
+                "read held --to=2020",
+                "histogram held --to=2020",
+                "read held -f -n1",
+                "read held -o=0 -f -n1")) {
+            assertThat(run(line.split(" ", -1)).err()).as(line).isEmpty();
+        }
     }
 
     @Test

@@ -78,11 +78,22 @@ class FindPageIT extends PageWithLogins {
 
     @Test
     @Nightly
-    void ignoreCaseWithoutATextGetsAWarning() throws IOException {
-        open(ADMIN, "topics/shop?search=city%3Dnew+york&ignore_case=true");
+    void ignoreCaseIsOfferedAppliesToConditionsAndRefusesWhatItCannotDo() throws IOException {
+        open(ADMIN, "topics/cases?order=time&search=borough%3DCroydon");
+        user.sees(HINTS, "\"Ignore case\" finds it too");
+        user.looksAt("other-case");
 
-        user.sees(".conditions", "Ignore case applies only to a text");
-        user.looksAt("other-reading");
+        user.click("Ignore case");
+        seesOffsets("0 1");
+        assertThat(browser.text(HINTS)).isEmpty();
+
+        for (String typed : List.of("borough!=Brent", "key=K0")) {
+            user.fill("Search", typed);
+            user.sees(STATUS, "Ignore case goes neither with != nor with key=");
+            user.looksAt("refused-case");
+            user.fill("Search", "borough=brent and n>1");
+            seesOffsets("2");
+        }
     }
 
     /** The page shows a reason later than the empty table, so a test cannot wait for none. */

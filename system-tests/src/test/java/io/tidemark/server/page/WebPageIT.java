@@ -435,6 +435,8 @@ class WebPageIT {
                         + " timestamp: '2026-05-04T12:00:00Z', value: {type: 'STRING', data: 'coffee'}}");
         open("/#/topics/undone");
         assertThat(browser.text(".records tbody")).contains("coffee").doesNotContain("aborted");
+        export("jsonl", downloads);
+        assertThat(browser.text(".export")).contains("holds back 1 offset of partition 0", "may yet be aborted");
         send("POST", "/transactions/undo:end", "{..." + producer + ", committed: false}");
         String partition =
                 request("GET", "/topics/undone/partitions/0", "undefined") + ".then(answer => answer.json())";
@@ -448,6 +450,7 @@ class WebPageIT {
                     .isEqualTo("abortedcoffee,tea,tea,tea");
         }
         export("csv", downloads);
+        assertThat(browser.text(".export")).doesNotContain("holds back");
         assertThat(downloaded(downloads, "undone.csv"))
                 .content(StandardCharsets.UTF_8)
                 .contains("tea")
