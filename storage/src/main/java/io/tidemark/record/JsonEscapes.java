@@ -3,6 +3,7 @@ package io.tidemark.record;
 import io.tidemark.concurrent.WorkMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.function.Predicate;
 
@@ -18,6 +19,20 @@ public final class JsonEscapes {
 
     public static boolean mayBeIn(Bytes data) {
         return BACKSLASH.test(data);
+    }
+
+    /** Returns whether an escape in the data stands for one of these chars. */
+    public static boolean mayHideAnyOf(BitSet chars, Bytes data) {
+        for (int at = BACKSLASH.indexIn(data); at >= 0 && at + 1 < data.size(); at++) {
+            if (data.at(at) == '\\') {
+                int letter = LETTERS.indexOf(data.at(at + 1));
+                int meaning = letter >= 0 ? MEANINGS.charAt(letter) : codeAt(data, at);
+                if (meaning >= 0 && chars.get(meaning)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Tests data as it is, and then with each escape resolved that follows its first quote. */
@@ -56,7 +71,13 @@ public final class JsonEscapes {
         if (at + CODE_BYTES > data.size() || data.at(at) != '\\' || data.at(at + 1) != 'u') {
             return -1;
         }
-        String digits = data.slice(at + 2, CODE_BYTES - 2).utf8();
-        return digits.chars().allMatch(HexFormat::isHexDigit) ? HexFormat.fromHexDigits(digits) : -1;
+        int code = 0;
+        for (int i = at + 2; i < at + CODE_BYTES; i++) {
+            if (!HexFormat.isHexDigit(data.at(i))) {
+                return -1;
+            }
+            code = 16 * code + HexFormat.fromHexDigit(data.at(i));
+        }
+        return code;
     }
 }

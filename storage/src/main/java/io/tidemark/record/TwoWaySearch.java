@@ -39,7 +39,7 @@ public final class TwoWaySearch implements Predicate<Bytes> {
     }
 
     /** Returns where the text first occurs in the data, or -1. */
-    int indexIn(Bytes data) {
+    public int indexIn(Bytes data) {
         int size = part.size();
         if (size == 0 || size > data.size()) {
             return size == 0 ? 0 : -1;

@@ -187,8 +187,8 @@ public final class EventFilter implements RecordFilter {
             List<String> patterns, DecimalMark mark, SchemaLookup schemas, boolean takesShortcut) {
         RecordDecoder decoder = new RecordDecoder(schemas);
         return cached(patterns).map(compiled -> {
-            FilterShortcut shortcut =
-                    new FilterShortcut(compiled.patterns(), MAX_STEPS_PER_RECORD / maxStepsPerByte(compiled.onParts()));
+            FilterShortcut shortcut = new FilterShortcut(
+                    compiled.patterns(), mark, MAX_STEPS_PER_RECORD / maxStepsPerByte(compiled.onParts()));
             boolean readsKey = compiled.onParts().stream().map(Field::name).anyMatch("key"::equals);
             boolean readsValue = compiled.onParts().stream().map(Field::name).anyMatch("value"::equals);
             return record -> {

@@ -105,6 +105,14 @@ sealed interface FilterCondition {
                     || (spellings.size() > 1 && spellings.stream().anyMatch(each -> matches(affirming, each)));
         }
 
+        /** Tests a value that JSON without a schema shows. */
+        FilterResult test(String value, DecimalMark mark) {
+            // Event Ruler is slow, and finds no value in a range that isInARange does not find.
+            boolean needsRuler = allowed.size() > comparisons.size() + ranges.size();
+            boolean isMet = needsRuler ? matches(machine, value) : isInARange(value);
+            return isMet || comparisons.isEmpty() ? FilterResult.of(isMet) : compare(value, ValueType.ANY, mark);
+        }
+
         /** Tests a value against the operators {@code compare}, which {@link #matches} leaves out. */
         FilterResult compare(String value, ValueType type, DecimalMark mark) {
             List<String> spellings = type.spellings(value);

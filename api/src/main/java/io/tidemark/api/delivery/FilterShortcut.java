@@ -12,14 +12,15 @@ import io.tidemark.record.JsonEscapes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TwoWaySearch;
 import io.tidemark.schemas.record.RecordPart;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Rules out the records of a search that lack a text which the patterns need. This is the only place where a filter
- * judges a record without parsing it. It rules out only what {@link EventFilter} would pass over.
- * A {@code compare} needs no text, so each record that fails only by one is parsed and counted. Thread-safe.
+ * Rules out the records of a search that lack a text which the patterns need, or whose fields plainly have other values.
+ * This is the only place where a filter judges a record without parsing it. It rules out only what {@link EventFilter} would
+ * pass over. So each record that fails only by a value that {@code compare} cannot read is parsed and counted. Thread-safe.
  */
 final class FilterShortcut {
     /** To look for more texts of one field would take longer than to parse. */
@@ -36,11 +37,17 @@ final class FilterShortcut {
     @SuppressWarnings("UnnecessaryLambda") // it is combined with other predicates
     private static final Predicate<StoredRecord> ANY = record -> true;
 
+    private final DecimalMark mark;
+
+    /** The characters of all texts and names that are looked for. An escape for any other one hides nothing. */
+    private final BitSet sought = new BitSet();
+
     private final Predicate<StoredRecord> mayMatch;
     private final long maxBytes;
 
     /** @param affordableBytes no key and value of this size together need too many steps */
-    FilterShortcut(FilterCondition patterns, long affordableBytes) {
+    FilterShortcut(FilterCondition patterns, DecimalMark mark, long affordableBytes) {
+        this.mark = mark;
         boolean readsHeaders = patterns.fields().map(Field::name).anyMatch(EventFilter.HEADERS::equals);
         this.mayMatch = readsHeaders ? ANY : needOf(patterns, Optional.empty());
         this.maxBytes = Math.min(affordableBytes, StreamReadConstraints.DEFAULT_MAX_NAME_LEN);
@@ -54,7 +61,7 @@ final class FilterShortcut {
     }
 
     /** @param part is empty at the top of a pattern */
-    private static Predicate<StoredRecord> needOf(FilterCondition condition, Optional<RecordPart> part) {
+    private Predicate<StoredRecord> needOf(FilterCondition condition, Optional<RecordPart> part) {
         if (condition instanceof AllOf all) {
             return all.parts().stream()
                     .map(each -> needOf(each, part))
@@ -71,27 +78,42 @@ final class FilterShortcut {
         if (condition instanceof Nested nested) {
             return needOf(nested.content(), Optional.of(named));
         }
-        JsonNode allowed = ((Leaf) condition).allowed();
-        return allowed.size() > MAX_TEXTS
+        Leaf leaf = (Leaf) condition;
+        if (leaf.allowed().size() <= MAX_TEXTS && leaf.allowed().valueStream().allMatch(FilterShortcut::isLiteral)) {
+            return leaf.allowed()
+                    .valueStream()
+                    .map(entry -> textOf(entry).asText())
+                    .map(text -> needOf(text, new TwoWaySearch(Bytes.utf8(text)), named))
+                    .reduce(Predicate::or)
+                    .orElse(ANY);
+        }
+        return part.isEmpty() || leaf.allowsAbsence()
                 ? ANY
-                : allowed.valueStream()
-                        .map(entry -> needOf(entry, named))
-                        .reduce(Predicate::or)
-                        .orElse(ANY);
+                : needOf(leaf.name() + ".", new FieldProbe(leaf, mark), named);
+    }
+
+    private Predicate<StoredRecord> needOf(String text, Predicate<Bytes> test, RecordPart part) {
+        // UTF-8 has a question mark in place of half a surrogate pair.
+        if (text.contains("?")) {
+            sought.set(Character.MIN_SURROGATE, Character.MAX_SURROGATE + 1);
+        }
+        text.chars().forEach(sought::set);
+        return record -> test.test(part.of(record).orElse(Bytes.EMPTY));
     }
 
     /** A number has many spellings, so only texts and prefixes count. */
-    private static Predicate<StoredRecord> needOf(JsonNode entry, RecordPart part) {
-        JsonNode text = entry.size() == 1 ? entry.path("prefix") : entry;
-        if (!text.isTextual() || NOT_LITERAL.matcher(text.asText()).find()) {
-            return ANY;
-        }
-        TwoWaySearch search = new TwoWaySearch(Bytes.utf8(text.asText()));
-        return record -> search.test(part.of(record).orElse(Bytes.EMPTY));
+    private static boolean isLiteral(JsonNode entry) {
+        return textOf(entry).isTextual()
+                && !NOT_LITERAL.matcher(textOf(entry).asText()).find();
     }
 
-    private static boolean isPlain(Bytes data) {
-        return !JsonEscapes.mayBeIn(data) && (data.size() < PARSER_LIMIT || isWithinParserLimit(data.toByteArray()));
+    private static JsonNode textOf(JsonNode entry) {
+        return entry.size() == 1 ? entry.path("prefix") : entry;
+    }
+
+    private boolean isPlain(Bytes data) {
+        return !JsonEscapes.mayHideAnyOf(sought, data)
+                && (data.size() < PARSER_LIMIT || isWithinParserLimit(data.toByteArray()));
     }
 
     /** A number has up to three runs of digits. */

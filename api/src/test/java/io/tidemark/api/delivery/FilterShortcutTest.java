@@ -2,16 +2,22 @@ package io.tidemark.api.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.SeededTestRunner;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,12 +64,60 @@ class FilterShortcutTest {
 
     @Test
     void recordWithoutTheWantedTextIsRuledOut() {
-        FilterShortcut shortcut = new FilterShortcut(
-                FilterCondition.of(StrictJsonMapper.read(json("{'value':{'a':['Oslo'],'b':[1]}}"))), 10_000);
+        FilterShortcut shortcut = shortcut("{'value':{'a':['Oslo'],'b':[1]}}", DecimalMark.UNNAMED);
 
         assertThat(shortcut.rulesOut(record("Oslo", "{'a':'" + "Bern".repeat(1_000) + "'}")))
                 .isTrue();
-        assertThat(shortcut.rulesOut(record("k", "{'c':'Oslo'}"))).isFalse();
+        assertThat(shortcut.rulesOut(record("k", "{'c':'Oslo','b':1}"))).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'numeric':['>',5,'<=',7.5]}", "{'compare':['>',5,'<=',7.5]}", "6,7"})
+    void recordWithAnotherNumberIsRuledOut(String entry) {
+        FilterShortcut shortcut = shortcut("{'value':{'order.id':[" + entry + "]}}", DecimalMark.UNNAMED);
+
+        assertThat(List.of(
+                        "{'order':{'id':5,'paid':6}}",
+                        "{'order.id' : -7.25, 'note':'M\\u00fcller\\n'}",
+                        "{'order':[{'id':'8'},{'id':null}]}",
+                        "{'order':'id'}"))
+                .allMatch(value -> shortcut.rulesOut(record("k", value)));
+        assertThat(shortcut.rulesOut(record("k", "{'order':[{'id':5},{'id':6}]}")))
+                .isFalse();
+    }
+
+    /** Patterns and records come from the same few names and values, so each verdict is frequent. */
+    @Test
+    @Exhaustive
+    void eachVerdictForRandomJsonIsThatOfTheParser() throws InterruptedException {
+        Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
+        AtomicInteger ruledOut = new AtomicInteger();
+        SeededTestRunner.forEach(150, 1_500, seed -> {
+            RandomFilterCase random = new RandomFilterCase(seed);
+            String pattern = random.pattern();
+            DecimalMark mark = DecimalMark.values()[(int) Math.floorMod(seed, 3L)];
+            EventFilter.RecordTest quick = compile(pattern, mark, /* takesShortcut= */ true);
+            EventFilter.RecordTest parsing = compile(pattern, mark, /* takesShortcut= */ false);
+            FilterShortcut shortcut = shortcut(pattern, mark);
+            for (int i = 0; i < 200; i++) {
+                String key = random.data();
+                String value = random.data();
+                StoredRecord record = record(key, value);
+                FilterResult expected = parsing.test(record);
+
+                assertThat(quick.test(record))
+                        .as("%s for %s and %s", pattern, key, value)
+                        .isEqualTo(expected);
+                verdicts.merge(expected.verdict(), 1, Integer::sum);
+                ruledOut.addAndGet(shortcut.rulesOut(record) ? 1 : 0);
+            }
+        });
+
+        if (verdicts.values().stream().mapToInt(Integer::intValue).sum() >= 30_000) {
+            assertThat(verdicts.get(Verdict.YES)).isGreaterThan(1_000);
+            assertThat(verdicts.get(Verdict.UNCOMPARED)).isGreaterThan(100);
+            assertThat(ruledOut).hasValueGreaterThan(verdicts.get(Verdict.NO) / 3);
+        }
     }
 
     @ParameterizedTest
@@ -109,12 +163,19 @@ class FilterShortcutTest {
     }
 
     private static void requireSameVerdicts(String pattern, List<StoredRecord> records) {
-        EventFilter.RecordTest quick = HttpErrorConverter.valueOf(
-                EventFilter.compileForSearch(List.of(json(pattern)), DecimalMark.UNNAMED, SCHEMAS));
-        EventFilter.RecordTest parsing = HttpErrorConverter.valueOf(EventFilter.compileForSearch(
-                List.of(json(pattern)), DecimalMark.UNNAMED, SCHEMAS, /* takesShortcut= */ false));
+        EventFilter.RecordTest quick = compile(pattern, DecimalMark.UNNAMED, /* takesShortcut= */ true);
+        EventFilter.RecordTest parsing = compile(pattern, DecimalMark.UNNAMED, /* takesShortcut= */ false);
 
         assertThat(records).as(pattern).allMatch(record -> quick.test(record).equals(parsing.test(record)));
+    }
+
+    private static EventFilter.RecordTest compile(String pattern, DecimalMark mark, boolean takesShortcut) {
+        return HttpErrorConverter.valueOf(
+                EventFilter.compileForSearch(List.of(json(pattern)), mark, SCHEMAS, takesShortcut));
+    }
+
+    private static FilterShortcut shortcut(String pattern, DecimalMark mark) {
+        return new FilterShortcut(FilterCondition.of(StrictJsonMapper.read(json(pattern))), mark, 10_000);
     }
 
     private static StoredRecord record(String key, String value) {
