@@ -132,7 +132,20 @@ record WarmupWork(Runnable usual, Runnable rare) {
                             + StrictJsonMapper.read(first)
                                     .path("next_page_token")
                                     .asText()));
+                    readSplits(log, topic);
                 }));
+    }
+
+    /** A large read restores hundreds of functions at once, and the first request of each is a split. */
+    private static void readSplits(WarmupLog log, String topic) {
+        for (String read : List.of(
+                "/records?search=rare&from=" + log.earlyTime(),
+                "/records?order=newest&max_bytes=100000",
+                "/histogram?search=rare")) {
+            String plan = send(new FetchHandler(log.fresh()), get(topic + read + "&split_bytes=8000&limit=2"));
+            JsonNode token = StrictJsonMapper.read(plan).requiredAt("/splits/0/page_token");
+            send(new FetchHandler(log.fresh()), get(topic + read + "&page_token=" + token.asText()));
+        }
     }
 
     private static WarmupWork queues(WarmupLog log) {

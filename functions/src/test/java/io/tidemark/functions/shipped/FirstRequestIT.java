@@ -22,6 +22,7 @@ import io.tidemark.store.aws.NeedsAws;
 import io.tidemark.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,30 @@ class FirstRequestIT {
                 RouteTable.ON_LAMBDA.stream()
                         .filter(route -> route.function().equals(Optional.of(function)))
                         .flatMap(route -> requestsOf(route.operationId())));
+    }
+
+    @Test
+    void plansAndSplitsLoadFewClasses() throws IOException, InterruptedException {
+        List<JsonNode> events = new ArrayList<>();
+        for (String place : PLACES) {
+            String histogram = TOPICS + place + "/histogram?search=Oslo";
+            String plan = sample.send("GET", histogram + "&split_bytes=1", "");
+            events.add(get(histogram + "&split_bytes=1", JSON));
+            events.add(get(histogram + "&page_token=" + firstToken(plan), JSON));
+            for (String order : List.of("time", "partition", "newest")) {
+                String read = TOPICS + place + "/records:read";
+                String body = "{\"search\":\"Oslo\",\"order\":\"" + order + "\",%s}";
+                plan = sample.send("POST", read, body.formatted("\"split_bytes\":1"));
+                events.add(post(read, body.formatted("\"split_bytes\":1")));
+                events.add(post(read, body.formatted("\"max_bytes\":1000,\"page_token\":\"" + firstToken(plan) + '"')));
+            }
+        }
+
+        requireFewClasses("fetch", events.stream());
+    }
+
+    private static String firstToken(String plan) {
+        return StrictJsonMapper.read(plan).requiredAt("/splits/0/page_token").asText();
     }
 
     private static Stream<JsonNode> requestsOf(String route) {
