@@ -5,6 +5,9 @@ import { reportProblem } from './dialog.js';
 
 const MAX_LOOKUPS = 1000;
 const OVER_QUOTA = 42901;
+const PATIENCE_MS = 60_000;
+const FIRST_PAUSE_MS = 250;
+const LONGEST_PAUSE_MS = 5_000;
 let cluster = '';
 
 /** The key to `tidemark page`, which passes the calls on to an API; null if a server has sent this page. */
@@ -15,23 +18,26 @@ const login = token ? { Authorization: `Bearer ${token}` } : {};
 export let user = '';
 
 export class ApiError extends Error {
-  constructor(status, message) {
+  /** @param code absent if a gateway has sent the error, and not Tidemark */
+  constructor(status, message, code) {
     super(message);
     this.status = status;
+    this.isTemporary = [0, 429, 502, 503, 504].includes(status) || (status === 500 && code === undefined);
   }
 }
 
 async function call(path, options) {
   let response;
+  let text;
   try {
     // Browsers refuse a relative path if the address of the page has a user and a password.
     response = await fetch(location.origin + path, { ...options, headers: { ...options?.headers, ...login } });
+    text = await response.text();
   } catch {
     options?.signal?.throwIfAborted();
     throw new ApiError(0, 'The server does not answer. Is it still running?');
   }
   user ||= decodeURIComponent(response.headers.get('Tidemark-User') ?? '');
-  const text = await response.text();
   if (!response.ok) {
     let message = text;
     let code;
@@ -45,11 +51,32 @@ async function call(path, options) {
       await new Promise((resume) => setTimeout(resume, 1000 * Number(response.headers.get('Retry-After') ?? 1)));
       return call(path, options);
     }
-    throw new ApiError(response.status, message || `HTTP status ${response.status}`);
+    throw new ApiError(response.status, message || `HTTP status ${response.status}`, code);
   }
   // The answer has one JSON value for each written record. This page writes only one record at a time, so there is only
   // one value.
   return text ? parseAnswer(text) : undefined;
+}
+
+/**
+ * Sends a read again after each temporary error, for up to a minute.
+ *
+ * @param waiting called with a text for the user before each pause. Without it, the first error ends the read.
+ */
+export async function patiently(send, signal, waiting) {
+  let end;
+  for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
+    try {
+      return await send();
+    } catch (error) {
+      end ??= performance.now() + PATIENCE_MS;
+      if (!waiting || !error.isTemporary || signal.aborted || performance.now() >= end) {
+        throw error;
+      }
+      waiting(`${error.message.replace(/[^.?]$/, '$&.')} Trying again…`);
+      await new Promise((resume) => setTimeout(resume, pause * (1 + Math.random()) / 2));
+    }
+  }
 }
 
 /** Asks the server for the path of its cluster. Must be called before all other functions. */

@@ -1,6 +1,6 @@
 /** Writes the committed records of a query into a file. */
 
-import { quote, token, user } from './api.js';
+import { readCommand, WITH_LOGIN } from './command.js';
 import { CSV_HEADER, csvLine } from './csv.js';
 import { count, size } from './format.js';
 import { rangePages } from './reader.js';
@@ -20,7 +20,7 @@ const FORMATS = {
  * @param query the parameters `from`, `to`, `partition`, `key`, `filters`, `decimal_mark`, `search` and `ignore_case` of a range
  * @param format jsonl or csv
  */
-export async function exportRecords(topic, query, format, { signal, progress, maxBytes = MAX_BYTES } = {}) {
+export async function exportRecords(topic, query, format, { signal, progress, waiting, maxBytes = MAX_BYTES } = {}) {
   const { type, header, line } = FORMATS[format];
   const encoder = new TextEncoder();
   const parts = [encoder.encode(header)];
@@ -35,7 +35,7 @@ export async function exportRecords(topic, query, format, { signal, progress, ma
       + `${hasGaps ? ' Some are missing: they are too large for HTTP, or were deleted during the export.' : ''}${aboutHeldBack(heldBack)}${note}`,
     command,
   });
-  for await (const page of rangePages(topic, { ...query, isolation_level: 'read_committed' }, signal)) {
+  for await (const page of rangePages(topic, { ...query, isolation_level: 'read_committed' }, signal, waiting)) {
     const whole = page.data.filter((record) => !record.too_large);
     uncompared = addUncompared(uncompared, page.uncompared);
     heldBack ??= page.held_back?.filter((held) => held.may_be_in_range);
@@ -44,7 +44,7 @@ export async function exportRecords(topic, query, format, { signal, progress, ma
       const part = encoder.encode(line(record));
       bytes += part.length;
       if (bytes > maxBytes) {
-        return result(` There are more, but an export ends at ${size(maxBytes)}. This command reads all${token ? ', with the --url and the login of this page' : ''}:`, readCommand(topic, query, format));
+        return result(` There are more, but an export ends at ${size(maxBytes)}. This command reads all${WITH_LOGIN}:`, readCommand(topic, query, format));
       }
       parts.push(part);
       written += 1;
@@ -59,12 +59,4 @@ function aboutHeldBack(partitions = []) {
   const where = partitions.length === 1 ? `partition ${partitions[0].partition_id}` : count(partitions.length, 'partition');
   return offsets ? ` Records may be missing: an open transaction holds back ${count(offsets, 'offset')} of ${where}.`
     + ' The table shows them, but such records may yet be aborted.' : '';
-}
-
-function readCommand(topic, { from, to, partition, key, filters, decimal_mark: mark, search, ignore_case: ignoresCase }, format) {
-  // The port of `tidemark page` serves no commands.
-  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, key, filters, 'decimal-mark': mark, grep: search, 'grep-in': search && 'all', format })
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `--${name}=${quote(value)}`);
-  return `tidemark read ${options.join(' ')}${ignoresCase ? ' --ignore-case' : ''} -- ${quote(topic)}`;
 }

@@ -3,7 +3,8 @@
  * and `command()`, which returns the curl command for the same records.
  */
 
-import { curlGet, get, post, topicPath, withQuery } from './api.js';
+import { curlGet, get, patiently, post, topicPath, withQuery } from './api.js';
+import { Remainder } from './remainder.js';
 
 export const AS_TEXT = { key_format: 'string', value_format: 'string' };
 
@@ -11,23 +12,44 @@ export const AS_TEXT = { key_format: 'string', value_format: 'string' };
 const FORWARD = { sign: 1, sorted: 'oldest first', inOne: 'as written', inSeveral: 'as written in each partition' };
 const BACKWARD = { sign: -1, sorted: 'newest first', inOne: 'last written first', inSeveral: 'last written in each partition first' };
 
-/** Yields the pages of a range. A page can be empty before the end. */
-export async function* rangePages(topic, query, signal) {
+const readRange = (topic, query, signal) => post(`${topicPath(topic)}/records:read`, { ...query, ...AS_TEXT }, signal);
+
+/**
+ * Yields the pages of a range. A page can be empty before the end.
+ *
+ * @param waiting as for `patiently`
+ */
+export async function* rangePages(topic, query, signal, waiting) {
   let token;
   do {
-    const page = await post(`${topicPath(topic)}/records:read`, { ...query, ...AS_TEXT, page_token: token }, signal);
+    const page = await patiently(() => readRange(topic, { ...query, page_token: token }, signal), signal, waiting);
     token = page.next_page_token;
     yield page;
   } while (token);
 }
 
-/** The records between two times, or those that match a search. The server selects them. */
-export function range(topic, query, pageSize, signal) {
-  const pages = rangePages(topic, { ...query, limit: pageSize }, signal);
+/**
+ * The records between two times, or those that match a search. The server selects them. After an error, `next()` asks
+ * for the same page again.
+ *
+ * @param waiting as for `patiently`
+ * @param estimated for a search: called when `remainder` knows its size. It asks after a page that ends before it is full.
+ */
+export function range(topic, query, pageSize, signal, { waiting, estimated }) {
+  const send = (more) => readRange(topic, { ...query, limit: pageSize, ...more }, signal);
+  const remainder = new Remainder(estimated);
+  let token;
   return {
     direction: query.order === 'newest' ? BACKWARD : FORWARD,
+    query,
+    remainder,
     async next() {
-      const { value: page } = await pages.next();
+      const page = await patiently(() => send({ page_token: token }), signal, waiting);
+      token = page.next_page_token;
+      remainder.passed(page);
+      if (estimated && page.data.length < pageSize) {
+        remainder.estimate(page, send);
+      }
       return { records: page.data, isLast: !page.next_page_token, uncompared: page.uncompared };
     },
     command: () => curlGet([withQuery(`${topicPath(topic)}/records`, { ...query, limit: pageSize, ...AS_TEXT })]),

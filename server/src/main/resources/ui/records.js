@@ -1,5 +1,6 @@
 import { get, topicPath } from './api.js';
 import { columnName, Columns } from './columns.js';
+import { readCommand, WITH_LOGIN } from './command.js';
 import { button, copyButton, extrasButton, h, options, redraw } from './dom.js';
 import { exportRecords } from './export.js';
 import { focusOn } from './focus.js';
@@ -7,6 +8,7 @@ import { count, iso } from './format.js';
 import { hintsFor } from './hints.js';
 import { follow } from './live.js';
 import { AS_TEXT, fromOffset, range } from './reader.js';
+import { leftTo } from './remainder.js';
 import { recordRow } from './row.js';
 import { addUncompared, isSearch, notCompared, SearchBox } from './search.js';
 
@@ -14,6 +16,9 @@ const PAGE = 100;
 
 /** After this many requests without a full page, the user decides whether a search goes on. */
 const MAX_REQUESTS = 5;
+
+/** A request reads about 64 MB, so the page would stop to ask before it has searched this much. */
+const LARGE_SEARCH_BYTES = MAX_REQUESTS * 64_000_000;
 
 const ORDERS = { newest: 'Newest first', time: 'Oldest first' };
 
@@ -61,6 +66,9 @@ export class RecordTable {
     this.status = h('p', { class: 'caption', role: 'status' }, 'Loading…');
     this.indexHint = h('p', { class: 'caption index-hint', hidden: true },
       'This search for a key scans the topic. An index makes it faster: set ', h('code', {}, 'tidemark.key.index'), ' to true in Settings.');
+    this.left = h('span');
+    this.offer = h('span');
+    this.remainder = h('p', { class: 'caption remainder', hidden: true }, this.left, this.offer);
     this.hints = h('p', { class: 'caption problem hints', 'aria-live': 'polite' });
     this.head = h('tr');
     this.body = h('tbody');
@@ -76,6 +84,7 @@ export class RecordTable {
       this.exportStatus,
       h('div', { class: 'above-records' }, this.status, this.columns.button),
       this.columns.panel,
+      this.remainder,
       h('div', { class: 'scroller' }, h('table', { class: 'records' }, h('thead', {}, this.head), this.body)),
       this.more);
   }
@@ -153,6 +162,9 @@ export class RecordTable {
     this.#enableExport();
     this.more.hidden = true;
     this.indexHint.hidden = true;
+    this.remainder.hidden = true;
+    this.offer.replaceChildren();
+    this.source = undefined;
     this.shown = 0;
     this.uncompared = undefined;
     this.#countUncompared(undefined);
@@ -170,7 +182,9 @@ export class RecordTable {
     } catch (error) {
       if (!signal.aborted && !this.search.fallsBack(error)) {
         this.status.textContent = error.message;
-        this.more.hidden = true;
+        // Only a range keeps its place after an error.
+        this.more.hidden = !(error.isTemporary && this.source?.remainder);
+        this.more.textContent = 'Try again';
         if (!this.shown) {
           this.#clear(); // the rows of the search before
         }
@@ -203,7 +217,20 @@ export class RecordTable {
     }
     // A span of time is read like a story, from its beginning.
     this.order.value = this.chosenOrder ?? (this.selection && !isSearch(query) ? 'time' : 'newest');
-    return range(this.topic, { ...query, order: this.order.value }, PAGE, signal);
+    return range(this.topic, { ...query, order: this.order.value }, PAGE, signal, {
+      waiting: (text) => (this.status.textContent = text),
+      estimated: isSearch(query) && (() => signal.aborted || this.#showRemainder()),
+    });
+  }
+
+  /** The offer is drawn once, so that the user can select its command while the search goes on. */
+  #showRemainder() {
+    const bytes = this.source.remainder?.bytes;
+    this.remainder.hidden = !bytes;
+    this.left.textContent = leftTo('search', bytes);
+    if (bytes > LARGE_SEARCH_BYTES && !this.offer.firstChild) {
+      this.offer.append(` This command searches with many requests at once${WITH_LOGIN}:`, h('code', {}, readCommand(this.topic, this.source.query)));
+    }
   }
 
   /** Adds about a page of rows. A search can take several requests for it, and shows the matches of each at once. */
@@ -221,6 +248,7 @@ export class RecordTable {
       this.body.append(...records.map((record) => this.#row(record)));
       this.#countUncompared(uncompared);
       this.shown += records.length;
+      this.#showRemainder();
       if (!isLast && records.length < PAGE && this.filter().key !== undefined) {
         this.indexHint.hidden = Boolean(this.partitions[0].key_index);
       }
@@ -370,6 +398,7 @@ export class RecordTable {
   async #export() {
     const format = this.exportChoice.value;
     const progress = (records) => (this.exportStatus.textContent = `Exporting: ${count(records, 'record')}…`);
+    const waiting = (text) => (this.exportStatus.textContent = `Exporting: ${text}`);
     this.exportChoice.value = '';
     if (this.isExporting) {
       return;
@@ -377,7 +406,7 @@ export class RecordTable {
     this.isExporting = true;
     progress(0);
     try {
-      const { file, report, command } = await exportRecords(this.topic, this.#query(), format, { signal: this.#open.signal, progress });
+      const { file, report, command } = await exportRecords(this.topic, this.#query(), format, { signal: this.#open.signal, progress, waiting });
       const link = h('a', { href: URL.createObjectURL(file), download: file.name });
       link.click();
       setTimeout(() => URL.revokeObjectURL(link.href), 60_000);

@@ -2,6 +2,7 @@ import { extrasButton, h, redraw, textInput } from './dom.js';
 import {
   count, counted, day, dayAndMinute, fromInput, isDay, month, number, offsetNearChange, span, startOf, TIME_EXAMPLES, toInput, year, ZONE,
 } from './format.js';
+import { leftTo } from './remainder.js';
 import { isSearch, notCompared } from './search.js';
 import { Count, divide, extent, maxBars, withinApi } from './times.js';
 
@@ -42,9 +43,10 @@ export class Timeline {
     this.axis = h('div', { class: 'axis', 'aria-hidden': 'true' });
     this.scale = h('div', { class: 'scale', 'aria-hidden': 'true' });
     this.legendText = h('span');
+    this.left = h('span');
     this.further = h('button', { type: 'button', class: 'quiet-button', click: () => this.#countOn(MAX_STEPS) }, 'Count further');
     // The legend comes and goes, so its place is below the tabs.
-    this.legend = h('p', { class: 'caption legend', hidden: true }, this.legendText, this.further);
+    this.legend = h('p', { class: 'caption legend', hidden: true }, this.legendText, ' ', this.left, this.further);
     this.caption = h('p', { class: 'caption', role: 'status' });
     this.day = h('input', { type: 'date', change: () => this.#typedDay() });
     this.from = textInput({ title: TIME_EXAMPLES, 'aria-label': 'From', change: () => this.#typed() });
@@ -109,8 +111,19 @@ export class Timeline {
     this.shown = { from, to: Math.max(to, from + MIN_SPAN_MS) };
     this.#counting.abort();
     this.#counting = new AbortController();
-    this.counted = new Count(this.topic, divide(from, this.shown.to, maxBars(this.element.clientWidth || 900)), this.query);
+    this.counted = new Count(this.topic, divide(from, this.shown.to, maxBars(this.element.clientWidth || 900)), this.query, {
+      waiting: (text) => {
+        this.legend.hidden = false;
+        this.legendText.textContent = `The count is interrupted. ${text}`;
+      },
+      estimated: () => this.#showRemainder(),
+    });
+    this.#showRemainder();
     await this.#countOn(isSearch(this.query) ? MAX_STEPS : 1);
+  }
+
+  #showRemainder() {
+    this.left.textContent = leftTo('count', this.counted.bytesLeft);
   }
 
   /** Draws the bars after each step of their count. Returns after the first, so that nothing waits for the others. */
@@ -145,6 +158,7 @@ export class Timeline {
     this.legendText.textContent = `Hatched bars: records that may ${this.showsMatches ? 'match' : 'be in them'}. `
       + (goesOn ? 'Counting…' : 'The server did not read them all.');
     this.further.hidden = goesOn || bars.isComplete;
+    this.#showRemainder();
     this.#draw();
     if (goesOn) {
       this.#countOn(steps - 1);
@@ -256,7 +270,7 @@ export class Timeline {
       return;
     }
     const { signal } = this.#countingSelection;
-    const between = new Count(this.topic, { times: [selection.from, selection.to] }, this.query);
+    const between = new Count(this.topic, { times: [selection.from, selection.to] }, this.query, { waiting: () => {} });
     const countOn = (steps) => between.step(signal).then(() => {
       if (!signal.aborted) {
         this.selected = { selection, bucket: between.buckets[0], uncompared: between.uncompared };

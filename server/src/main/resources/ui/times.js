@@ -1,7 +1,8 @@
 /** Divides a span of time into parts that follow the local calendar, and counts the records in each part. */
 
-import { get, topicPath, withQuery } from './api.js';
+import { get, patiently, topicPath, withQuery } from './api.js';
 import { iso, LAST_TIME, startOf, ZONE } from './format.js';
+import { Remainder } from './remainder.js';
 import { addUncompared } from './search.js';
 
 const SECOND = 1_000;
@@ -54,8 +55,12 @@ export class Count {
   /**
    * @param bars as `divide` returns them
    * @param query the parameters of a range that select records, without the times
+   * @param waiting as for `patiently`
+   * @param estimated called when `bytesLeft` is known. Without it, the count does not ask for that.
    */
-  constructor(topic, { times, unit, by }, query) {
+  constructor(topic, { times, unit, by }, query, { waiting, estimated } = {}) {
+    this.waiting = waiting;
+    this.estimated = estimated;
     this.topic = topic;
     this.times = times;
     this.unit = unit;
@@ -69,6 +74,10 @@ export class Count {
 
   get uncompared() {
     return this.runs.map((run) => run.answer.uncompared).reduce(addUncompared);
+  }
+
+  get bytesLeft() {
+    return this.runs.reduce((sum, run) => sum + (run.remainder?.bytes ?? 0), 0);
   }
 
   get isComplete() {
@@ -95,7 +104,13 @@ export class Count {
   async #ask(signal) {
     await Promise.all(this.runs.filter((run) => !isCounted(run)).map(async (run) => {
       const times = { from: iso(run.from), to: iso(run.to), buckets: run.buckets, by: run.by, zone: run.by && ZONE };
-      run.answer = await histogram(this.topic, { ...times, ...this.query, page_token: run.answer?.next_page_token }, signal);
+      const send = (more) => histogram(this.topic, { ...times, ...this.query, ...more }, signal);
+      run.answer = await patiently(() => send({ page_token: run.answer?.next_page_token }), signal, this.waiting);
+      if (this.estimated) {
+        run.remainder ??= new Remainder(this.estimated);
+        run.remainder.passed(run.answer);
+        run.remainder.estimate(run.answer, send);
+      }
     }));
   }
 }

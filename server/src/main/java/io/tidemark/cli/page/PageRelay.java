@@ -162,7 +162,9 @@ public final class PageRelay implements AutoCloseable {
         } catch (ApiRefusal e) {
             // A gateway answers 403 or 404 for a route that it lacks. The page hides a part after 404.
             boolean isMissing = route.isServerOnly() && e.status() == 403;
-            return new HttpError((isMissing ? 404 : e.status()) * 100, String.valueOf(e.getMessage())).toReply();
+            // The page repeats a read after a gateway's 500, but would take this answer for Tidemark's own.
+            int status = e.status() == 500 ? 502 : e.status();
+            return new HttpError((isMissing ? 404 : status) * 100, String.valueOf(e.getMessage())).toReply();
         } catch (CommandFailure e) {
             return new HttpError(50200, String.valueOf(e.getMessage())).toReply();
         }

@@ -80,6 +80,13 @@ class PageRelayIT {
     }
 
     @Test
+    void crashBehindTheGatewayBecomesAStatusThatThePageRepeats() throws IOException {
+        gateway.refuse(500, request -> true);
+
+        assertThat(send("GET " + TOPICS, OWN, "")).contains("HTTP/1.1 502");
+    }
+
+    @Test
     void denialOfTheGatewayGetsAdviceUnlessOnlyAServerHasTheRoute() throws IOException {
         gateway.refuse(403, request -> true);
 
