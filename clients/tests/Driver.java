@@ -11,6 +11,7 @@ import io.tidemark.client.Queue;
 import io.tidemark.client.Records;
 import io.tidemark.client.RecordsLostException;
 import io.tidemark.client.RejectException;
+import io.tidemark.client.Splits;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.Topic;
@@ -116,6 +117,10 @@ public class Driver {
             case "read", "follow" -> {
                 return read(topic, job);
             }
+            case "splits" -> {
+                Splits splits = topic.splits(queryOf(Query.all(), job));
+                return Map.of("max_parallel", splits.maxParallel(), "texts", splits);
+            }
             case "write_unless" -> {
                 Topic guarded = topic.unlessChanged(job.path("version").asLong());
                 Records read = topic.read(queryOf(Query.all(), job));
@@ -197,6 +202,7 @@ public class Driver {
                 case "read_committed" -> query.readCommitted(value.asBoolean());
                 case "max_wait_ms" -> query.maxWait(Duration.ofMillis(value.asLong()));
                 case "keep_trying" -> query.keepTrying();
+                case "split" -> query.split(value.asText());
                 default -> query.cursor(value.textValue());
             };
         }

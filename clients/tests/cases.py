@@ -17,7 +17,7 @@ from collections import Counter
 
 import model
 import rig
-from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, Tunnel, unreliable
+from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, THROTTLE, Tunnel, unreliable
 from rig import COMMANDS, DRIVERS, HOST, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
 
 tearDownModule = rig.tearDownModule
@@ -976,6 +976,214 @@ class Reading(Case):
         self.assertEqual(self.do("offsets_at", time=at(15)), [1, None])
 
 
+class WithSplits(Case):
+    def write_rows(self, count, partitions):
+        """Writes batches of two records."""
+        values = [as_json({"n": n, "item": "tea" if n % 3 else "rice"}) for n in range(count)]
+        rows = [
+            {"key": text(f"k{n % 4}"), "value": value, "partition": n % partitions, "time": at(n)}
+            for n, value in enumerate(values)
+        ]
+        for n in range(0, count, 2 * partitions):
+            self.do("write_all", url=URL, records=rows[n : n + 2 * partitions])
+
+    def shrink(self, request):
+        """Gives each split one batch, each plan three splits, and each page one record."""
+        body = json.loads(request.body)
+        small = {"split_bytes": 1, "limit": body.get("limit", 3)} if "split_bytes" in body else {"limit": 1}
+        request.body = json.dumps({**body, **small}).encode()
+        return PASS
+
+    def rows(self, query, **job):
+        return self.do("read", brief=True, query=query, **job)
+
+    def rows_of(self, texts, **job):
+        """Reads the splits in the languages in turn."""
+        turns = zip(texts, itertools.cycle(LANGUAGES))
+        return [row for each, language in turns for row in self.rows({"split": each}, language=language, **job)]
+
+    def bodies(self):
+        return [json.loads(request.body) for request in self.proxy.requests]
+
+
+@only_on("server")
+class Splits(WithSplits):
+    def setUp(self):
+        super().setUp()
+        self.proxy.fate = self.shrink
+
+    def test_splits_have_the_records_of_the_read_by_partition_and_no_later_ones(self):
+        self.create(partitions=2)
+        self.write_rows(22, 2)
+        queries = [
+            {},
+            {"start": at(3), "end": at(19), "newest_first": True},
+            {"search": "tea", "read_committed": False},
+            {"filters": [{"value": {"n": [{"numeric": [">", 4]}]}}], "partition": 1},
+            {"exact_key": "k2"},
+        ]
+        expected = [sorted(self.rows(query, url=URL), key=lambda row: row[0]) for query in queries]
+
+        plans = [self.do("splits", query=query) for query in queries]
+        self.write_rows(6, 2)
+
+        for query, plan, rows in zip(queries, plans, expected):
+            self.assertEqual((plan["max_parallel"], len(plan["texts"]) > 3, len(rows) > 3), (32, True, True), query)
+            self.assertEqual(self.rows_of(plan["texts"]), rows, query)
+
+    def test_each_language_makes_the_same_texts(self):
+        self.create(partitions=2)
+        self.write_rows(8, 2)
+        query = {"start": at(0), "end": at(9), "search": 'ä"\\ 🍵', "filters": [{"value": {"n": [1], "item": ["tea"]}}]}
+
+        texts = [self.do("splits", language=language, query=query)["texts"] for language in LANGUAGES]
+
+        self.assertEqual((len(texts[0]), texts), (4, len(LANGUAGES) * texts[:1]))
+        self.assertRegex("".join(texts[0]), "^[A-Za-z0-9_-]+$")
+
+    def test_relative_time_is_resolved_once_and_only_splits_have_the_lowest_priority(self):
+        self.create()
+        for values in "abcd", "efg", "hi", "jk", "lmn":
+            self.write(*values)
+
+        texts = self.do("splits", query={"start": "-1h"})["texts"]
+        plans = len(self.proxy.requests)
+        rows = [row for each in texts for row in self.rows({"split": each})]
+
+        self.assertEqual(([row[2] for row in rows], plans), ([*"abcdefghijklmn"], 3))
+        self.assertEqual(len({body["from"] for body in self.bodies()}), 1)
+        self.assertFalse(any(body.get("follow") for body in self.bodies()))
+        priorities = [request.headers.get("priority") for request in self.proxy.requests]
+        self.assertEqual((priorities[:plans], set(priorities[plans:])), (plans * [None], {"u=7"}))
+
+    def test_size_of_the_splits_grows_with_the_range_up_to_a_limit(self):
+        self.create(partitions=2)
+        self.write_rows(2, 2)
+        self.proxy.fate = lambda _: PASS
+        for rest, size in (0, 8 << 20), (128 * 20_000_000, 20_000_000), (86 * 10**9, 64 << 20):
+
+            def with_rest(answer, rest=rest):
+                plan = json.loads(answer)
+                splits = [{**each, "bytes": 0 if "page_token" in each else rest} for each in plan["splits"]]
+                return json.dumps({**plan, "splits": splits}).encode()
+
+            self.proxy.change_answer = with_rest
+            self.proxy.requests.clear()
+
+            self.assertEqual(len(self.do("splits")["texts"]), 2)
+            self.assertEqual([body["split_bytes"] for body in self.bodies()], [8 << 20, size])
+
+    def test_empty_range_has_no_splits_and_a_missing_topic_is_named(self):
+        self.fails(self.topic, "splits")
+        self.create(partitions=2)
+
+        self.assertEqual(self.do("splits"), {"max_parallel": 32, "texts": []})
+
+    def test_plans_and_splits_survive_throttling_outages_and_lost_replies(self):
+        self.create()
+        self.write_rows(5, 1)
+        faults = itertools.cycle([THROTTLE, (503, {"message": "Service Unavailable"}, {}), None, CUT_REPLY, None])
+        self.proxy.fate = lambda request: next(faults) or self.shrink(request)
+
+        rows = [row for each in self.do("splits")["texts"] for row in self.rows({"split": each})]
+
+        self.assertEqual(rows, self.rows({}, url=URL))
+
+    def test_split_reports_deleted_and_uncompared_records_and_takes_a_limit(self):
+        self.create()
+        self.write("900", "901", "902")
+        self.write("903", "n/a", "904")
+        early, late = self.do("splits", query={"filters": [{"value": [{"compare": [">", 750]}]}]})["texts"]
+        below = {"partitions": [{"partition_id": 0, "before_offset": 2}]}
+        self.directly("POST", f"/topics/{self.topic}/records:delete", below)
+
+        self.assertEqual(self.fails("deleted", "read", query={"split": early})["lost"], [0, 0, 2])
+        self.assertEqual(self.rows({"split": early}, on_lost=True), [[0, None, "902"], [0, 0, 2]])
+        self.assertRegex(self.warnings("read", query={"split": late}), "1 so far.*n/a")
+        self.assertEqual(self.texts(query={"split": late, "limit": 1}), ["903"])
+
+    def test_read_by_key_with_the_key_index_is_one_split_after_one_request(self):
+        self.create(partitions=2, tidemark_key_index="true")
+        self.write_rows(12, 2)
+
+        for query in {"key": "k1"}, {"exact_key": "k1", "newest_first": True}:
+            self.proxy.requests.clear()
+            plan = self.do("splits", query=query)
+
+            self.assertEqual((plan["max_parallel"], len(plan["texts"]), len(self.proxy.requests)), (1, 1, 1))
+            self.assertEqual(self.rows({"split": plan["texts"][0]}), self.rows(query, url=URL))
+
+    def test_what_cannot_go_with_a_split_is_refused_by_name_without_a_request(self):
+        self.create()
+        self.write("a")
+        (split,) = self.do("splits")["texts"]
+        _, cursor = self.do("read", with_cursor=True)
+        self.proxy.requests.clear()
+        selection = {"start": "-1h", "end": "now", "search": "a", "key": "a", "exact_key": "a", "filters": [{}]}
+        selection |= {"decimal_mark": "comma", "partition": 0, "newest_first": True, "read_committed": False}
+
+        for name, value in selection.items():
+            self.fails(f"(?i)Give {name.replace('_', '_?')} to splits", "read", query={"split": split, name: value})
+        self.fails("no cursor", "read", query={"split": split, "cursor": cursor})
+        self.fails("no split|argument 'split'", "follow", take=1, query={"split": split})
+        for name, value in {"limit": 1, "cursor": cursor, "split": split}.items():
+            self.fails(f"no {name}|argument '{name}'", "splits", query={name: value})
+        for damaged in "", split[:40], cursor, "bnVsbA":
+            self.fails("split is damaged", "read", query={"split": damaged})
+        self.fails("cursor is damaged", "read", query={"cursor": split})
+        self.fails("cursor is damaged", "read", language=f"chain_{self.language}", query={"cursor": split})
+        self.fails("is for the topic", "read", topic="other", query={"split": split})
+        self.assertEqual(self.proxy.requests, [])
+
+    def test_split_that_is_missing_gets_a_warning(self):
+        if self.language == "java":
+            self.skipTest("Java takes no null as a split")
+        self.create()
+
+        self.assertRegex(self.warnings("read", query={"split": None}), "split.* reads the whole topic")
+
+    def test_split_gives_no_cursor_and_no_condition(self):
+        self.create()
+        self.write("a")
+
+        for query in {}, {"newest_first": True}:
+            (split,) = self.do("splits", query=query)["texts"]
+
+            self.fails("split has none", "read", with_cursor=True, query={"split": split})
+            self.fails("is of a split", "write_unless", query={"split": split}, record=keyed("a"))
+
+
+class BeforeSplits(WithSplits):
+    @only_on("chain", "release")
+    def test_earlier_release_gives_one_split_that_is_the_whole_read(self):
+        self.create(partitions=2)
+        self.write_rows(8, 2)
+
+        for query in {}, {"start": at(2), "end": at(7), "newest_first": True}, {"search": "tea"}, {"key": "k1"}:
+            plan = self.do("splits", query=query)
+            self.proxy.fate = self.shrink
+
+            self.assertEqual((plan["max_parallel"], len(plan["texts"])), (1, 1))
+            self.assertEqual(self.rows_of(plan["texts"] * len(LANGUAGES)), self.rows(query, url=URL) * len(LANGUAGES))
+
+    @only_on("server", "chain")
+    def test_cursor_passes_back_and_forth_between_these_clients_and_those_without_splits(self):
+        self.create(partitions=2)
+        self.write_rows(16, 2)
+        clients = [age + language for language in LANGUAGES for age in ("chain_", "")]
+
+        for query in {}, {"search": "tea"}, {"newest_first": True}, {"search": "tea", "newest_first": True}:
+            found, cursor = [], None
+            for step, language in zip(range(17), itertools.cycle(clients)):
+                # A limit ends at the end of a page, and a loop that is left ends inside one.
+                ending = {"query": {**query, "cursor": cursor, "limit": 1}}
+                ending = ending if step % 3 else {"query": {**query, "cursor": cursor}, "take": 1}
+                rows, cursor = self.do("read", language=language, brief=True, with_cursor=True, **ending)
+                found += rows
+
+            self.assertEqual(found, self.rows(query), query)
+
+
 class Tour(Case):
     """For each change, this also meets the package of the functions, behind a gateway that checks signatures."""
 
@@ -989,6 +1197,8 @@ class Tour(Case):
 
         self.assertEqual([record["offset"] for record in found["data"]], [0])
         self.assertEqual((self.texts(), self.handled()), (["a:b,c", "d"], ["a:b,c", "d"]))
+        parts = [self.texts(query={"split": each}) for each in self.do("splits", query={"search": "a:b"})["texts"]]
+        self.assertEqual(parts, [["a:b,c"]])
         if HOST != "release":
             self.assertEqual(
                 self.do("write_unless", query={"key": "a"}, meanwhile=[keyed("b")], record=keyed("a")), [0, 3]
@@ -1457,6 +1667,9 @@ class OneLanguage(Case):
 
     def test_forked_processes_share_a_topic_and_pass_on_its_errors(self):
         self.run_program("python", os.path.join(os.path.dirname(os.path.abspath(__file__)), "forks.py"))
+
+    def test_many_threads_share_their_connections_and_certificates(self):
+        self.run_program("python", os.path.join(os.path.dirname(os.path.abspath(__file__)), "threads.py"))
 
     def test_objects_that_json_would_empty_are_refused(self):
         script = """

@@ -117,6 +117,10 @@ async function run(job) {
     case "read":
     case "follow":
       return read(topic, job);
+    case "splits": {
+      const splits = await topic.splits(camel(job.query ?? {}));
+      return { max_parallel: splits.maxParallel, texts: splits };
+    }
     case "write_unless": {
       const unlessChanged = job.query ? topic.read(camel(job.query)) : job.version;
       let left = job.take;

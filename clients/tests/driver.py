@@ -125,6 +125,9 @@ def run(job):
             if job.get("with_held_back"):
                 return [found, records.held_back]
             return [found, records.cursor] if job.get("with_cursor") else found
+        case "splits":
+            splits = topic.splits(**job.get("query", {}))
+            return {"max_parallel": splits.max_parallel, "texts": splits}
         case "write_unless":
             seen = job.get("version")
             if "query" in job:
@@ -174,6 +177,6 @@ for line in sys.stdin:
         answer |= {"key": e.idempotency_key, "reused": isinstance(e, IdempotencyKeyReused)}
     except RecordsLost as e:
         answer = {"error": str(e), "lost": [e.partition, e.from_offset, e.to_offset]}
-    except (TidemarkError, ValueError) as e:
+    except (TidemarkError, ValueError, TypeError) as e:
         answer = {"error": str(e)}
     print(json.dumps(answer), flush=True)

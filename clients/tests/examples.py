@@ -226,6 +226,18 @@ def run_chat():
     print("libraries: the chat scrolls back through each message once")
 
 
+def run_search_in_threads():
+    """The topic is so large that a partition has several splits."""
+    call("POST", "/topics", {"topic_name": "orders", "partitions_count": 3})
+    for n in range(24):
+        value = {"type": "STRING", "data": "x" * 900_000 if n % 2 else f"tea-{n}"}
+        call("POST", "/topics/orders/records", {"partition_id": 0 if n < 22 else 1, "value": value})
+    found = [line.split()[-1] for line in output(command("python", "search_in_threads")).splitlines()]
+    assert found == [f"tea-{n}" for n in range(0, 24, 2)], found
+    call("DELETE", "/topics/orders")
+    print("libraries: the threads find each match of a search once")
+
+
 def run_claim_name():
     ((owner, status),) = set(at_once([*command("python", "claim_name"), "tea", f"user-{n}"] for n in range(6)))
     assert (status, [each["value"]["data"] for each in stored_in("names")]) == (0, [owner])
@@ -389,6 +401,7 @@ if __name__ == "__main__":
     run_account()
     run_chat()
     if "python" in LANGUAGES:
+        run_search_in_threads()
         run_claim_name()
         run_copy(Path(sys.argv[1]))
         run_pipeline(Path(sys.argv[1]))

@@ -178,3 +178,15 @@ def test_function_awaits_its_handler():
     (failure,) = on_records(handle)(TopicRecord.event("fine", "other"))["batchItemFailures"]
 
     assert failure["itemIdentifier"]["offset"] == 1
+
+
+def test_splits_are_found_and_read_with_the_lowest_priority(api):
+    async def main():
+        topic = Tidemark(api.url).topic("t")
+        splits = await topic.splits(search="v")
+        return splits.max_parallel, [record.offset async for record in topic.read(split=splits[0])]
+
+    api.answers = [page(max_parallel=4, splits=[{"partition_id": 0, "bytes": 1, "page_token": "s"}]), page(fields(7))]
+
+    assert run(main()) == (4, [7])
+    assert [request.headers.get("Priority") for request in api.requests] == [None, "u=7"]

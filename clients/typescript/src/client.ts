@@ -13,6 +13,7 @@ import { Queue } from "./queue.js";
 import { Reader, type ReaderOptions, type Records } from "./read.js";
 import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
 import { warnOfDifferences } from "./settings.js";
+import { findSplits, parseSplit, type Splits } from "./splits.js";
 import { durationMs, forApi, type Time, timeMs } from "./times.js";
 import { type Many, Writer } from "./write.js";
 
@@ -68,7 +69,11 @@ export interface ReadOptions extends SearchOptions {
   cursor?: string | Uint8Array | undefined;
   newestFirst?: boolean;
   limit?: number;
+  /** Reads this text of `splits`. Only `limit`, `onLost` and `signal` go with it. */
+  split?: string;
 }
+
+export type SplitOptions = Omit<ReadOptions, "cursor" | "limit" | "onLost" | "split">;
 
 export interface FollowOptions extends SearchOptions {
   /** Goes on after the record that gave it, with the start and the search of the first call. */
@@ -81,19 +86,9 @@ export interface FollowOptions extends SearchOptions {
 
 const CONNECT = ["token", "user", "password", "ca", "sign", "credentials", "timeoutMs"] as const;
 const WRITE_ALL = ["idempotencyKey", "batchBytes", "unlessChanged"] as const;
-const SEARCH = [
-  "start",
-  "cursor",
-  "search",
-  "key",
-  "exactKey",
-  "filters",
-  "decimalMark",
-  "partition",
-  "readCommitted",
-  "onLost",
-  "signal",
-] as const;
+const SELECTION = ["search", "key", "exactKey", "filters", "decimalMark", "partition", "readCommitted"] as const;
+const SEARCH = ["start", "cursor", ...SELECTION, "onLost", "signal"] as const;
+const RANGE = ["start", "end", ...SELECTION, "newestFirst"] as const;
 
 /** A connection to a server or an API Gateway. Make one, and keep it. */
 export class Tidemark {
@@ -225,20 +220,36 @@ export class Topic<V = unknown> {
 
   /** Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed. */
   read(given: ReadOptions = {}): Records<V> {
-    const options = checkedOptions("read", given, [...SEARCH, "end", "newestFirst", "limit"]);
+    const options = checkedOptions("read", given, [...SEARCH, "end", "newestFirst", "limit", "split"]);
     warnOfNoKey(given);
     if (!((options.limit ?? 0) >= 0)) {
       throw new RangeError("limit must be 0 or more. For all records, leave it out.");
     }
-    const query = { ...queryOf(options), to: forApi(options.end), order: options.newestFirst ? "newest" : undefined };
+    if (options.split !== undefined) {
+      refuseBesideASplit(options);
+      return this.#reader(parseSplit(this.name, options.split), options, false);
+    }
+    if (given && "split" in given) {
+      warnOnce(`split: ${given.split} reads the whole topic. If you mean that, leave it out.`);
+    }
+    const query = rangeOf(options);
     if (options.cursor && query.to !== undefined && !query.order) {
       throw new RangeError("A read with a cursor has no end, unless it is newest first.");
     }
     return this.#records(query, null, options, false);
   }
 
+  /** Cuts what `read` would give now into parts. Each is a text for `read({ split })`, in any process. */
+  async splits(given: SplitOptions = {}): Promise<Splits> {
+    refuse("splits", given, ["cursor", "limit", "split"]);
+    const options = checkedOptions("splits", given, [...RANGE, "signal"]);
+    warnOfNoKey(given);
+    return findSplits(new Pages(this.#http, this.#path, options), this.name, this.#checked(rangeOf(options)));
+  }
+
   /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those; await its `ready`. */
   follow(given: FollowOptions = {}): Records<V> {
+    refuse("follow", given, ["split"]);
     const options = checkedOptions("follow", given, [...SEARCH, "maxWaitMs", "keepTrying"]);
     warnOfNoKey(given);
     const token = options.start === "latest" ? "latest" : null;
@@ -291,13 +302,39 @@ export class Topic<V = unknown> {
   }
 
   #records(query: Cursor["query"], token: string | null, options: FollowOptions, follows: boolean): Records<V> {
+    const first = { topic: this.name, query: this.#checked(query), token, seen: {}, caught_up: true };
+    return this.#reader(options.cursor ? parseCursor(this.name, options.cursor, query) : first, options, follows);
+  }
+
+  #reader(start: Cursor, options: FollowOptions, follows: boolean): Records<V> {
+    const pages = new Pages(this.#http, this.#path, options);
+    return new Reader<V>(pages, start, { ...options, form: this.#encoding.form, follows }).records();
+  }
+
+  #checked(query: Cursor["query"]): Cursor["query"] {
     if (query.exact_key !== undefined && (query.key ?? this.#encoding.keySubject) !== undefined) {
       throw new RangeError("exactKey goes neither with key, nor with a key that has a schema.");
     }
-    const first = { topic: this.name, query, token, seen: {}, caught_up: true };
-    const start = options.cursor ? parseCursor(this.name, options.cursor, query) : first;
-    const pages = new Pages(this.#http, this.#path, options);
-    return new Reader<V>(pages, start, { ...options, form: this.#encoding.form, follows }).records();
+    return query;
+  }
+}
+
+/** An unknown option only gets a warning. To ignore one of these would give other records. */
+function refuse(call: string, given: object | null, names: (keyof ReadOptions)[]): void {
+  const name = names.find((each) => ((given as ReadOptions | null)?.[each] ?? null) !== null);
+  if (name) {
+    throw new RangeError(`${call} takes no ${name}. Give it only to read.`);
+  }
+}
+
+function refuseBesideASplit(options: ReadOptions): void {
+  if (options.cursor) {
+    throw new RangeError("A split goes with no cursor. Leave out one of them.");
+  }
+  const defaults: ReadOptions = { newestFirst: false, readCommitted: true };
+  const given = RANGE.filter((name) => options[name] !== undefined && options[name] !== defaults[name]);
+  if (given.length) {
+    throw new RangeError(`A split has its own selection. Give ${given.join(", ")} to splits, and not to read.`);
   }
 }
 
@@ -320,6 +357,10 @@ function retentionMs(retention: string): number {
 function keyText(key: unknown): string {
   const stored = toStored(key);
   return typeof stored === "string" ? stored : `base64:${toBase64(stored)}`;
+}
+
+function rangeOf(options: SplitOptions): Record<string, unknown> {
+  return { ...queryOf(options), to: forApi(options.end), order: options.newestFirst ? "newest" : undefined };
 }
 
 function queryOf({

@@ -57,13 +57,15 @@ export class Witness {
   hasGivenARecord = false;
   hasLost = false;
   readonly #start: Cursor;
+  readonly #isSplit: boolean;
   readonly #hasKey: boolean;
   readonly #partitions: Set<number>;
   readonly #keys = new Set<string>();
   #ends: Pick<Page, "end_offsets" | "topic_id"> = {};
 
-  constructor(start: Cursor) {
+  constructor(start: Cursor, isSplit: boolean) {
     this.#start = start;
+    this.#isSplit = isSplit;
     this.#hasKey = KEYS.some((name) => start.query[name] !== undefined);
     this.#partitions = new Set(Object.keys(start.seen).map(Number));
   }
@@ -97,6 +99,9 @@ export class Witness {
     const { topic, query } = this.#start;
     if (topic !== target.topic) {
       return `is of ${topic}, not of ${target.topic}`;
+    }
+    if (this.#isSplit) {
+      return "is of a split, so it has seen only a part";
     }
     if ((query.to ?? query.search ?? query.filters) !== undefined || query.isolation_level !== "read_committed") {
       return "must be committed, and have no end, search or filters";

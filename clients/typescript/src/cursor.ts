@@ -35,15 +35,28 @@ export const ENDED = "ended";
 
 export const KEYS = ["key", "exact_key"];
 
-export const NO_CURSOR = "Only follow has a cursor, and a read that has no end or is newest first.";
+export const NO_CURSOR =
+  "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none.";
 
 export function textOf(cursor: Cursor): string {
   if (cursor.query.order && !cursor.caught_up && !cursor.topic_id) {
     throw new TidemarkError("The cursor of a read that is newest first needs a server of release 0.7.0 or later.");
   }
   // Earlier clients refuse the form with "back". They would skip the wrong records.
-  const json = toJson(cursor.query.order ? { back: cursor } : cursor);
-  return toBase64(json).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  return encode(cursor.query.order ? { back: cursor } : cursor);
+}
+
+export const encode = (fields: object): string =>
+  toBase64(toJson(fields)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+
+/** Returns null for a damaged text. Bytes come from the header of a record. */
+export function decode<T>(given: string | Uint8Array): T | null {
+  try {
+    const text = textOrBytes(given) as string;
+    return fromJson(textOrBytes(fromBase64(text.trim().replaceAll("-", "+").replaceAll("_", "/"))) as string) as T;
+  } catch {
+    return null;
+  }
 }
 
 /** Returns the lowest offset that may still come. */
@@ -56,16 +69,8 @@ export const unseenTo = ({ seen, topic_id }: Cursor, partition: number): number 
 
 /** @param asked the query of this call */
 export function parseCursor(topic: string, given: string | Uint8Array, asked: Query): Cursor {
-  let saved: Cursor | null = null;
-  try {
-    // Bytes come from the header of a record.
-    const cursor = textOrBytes(given) as string;
-    const json = textOrBytes(fromBase64(cursor.trim().replaceAll("-", "+").replaceAll("_", "/")));
-    const fields = fromJson(json as string) as Cursor & { back?: Cursor };
-    saved = fields.back ?? fields;
-  } catch {
-    // The check below gives the message.
-  }
+  const fields = decode<Cursor & { back?: Cursor }>(given);
+  const saved = fields?.back ?? fields;
   if (!saved?.query || saved.token === undefined || !saved.seen) {
     throw new TidemarkError("The cursor is damaged. Pass it exactly as a record gave it.");
   }

@@ -1,7 +1,7 @@
 /** A client for Tidemark, the log and queue that needs no servers. Begin with `Tidemark`. */
 
 export { Tidemark, Topic } from "./client.js";
-export type { CreateOptions, FollowOptions, ReadOptions, TopicOptions, WriteOptions } from "./client.js";
+export type { CreateOptions, FollowOptions, ReadOptions, SplitOptions, TopicOptions, WriteOptions } from "./client.js";
 export { Conflict } from "./conditional-write.js";
 export { RecordsLost, Reject, TidemarkError } from "./errors.js";
 export { onRecords } from "./events.js";
@@ -11,6 +11,7 @@ export { Queue } from "./queue.js";
 export type { Records } from "./read.js";
 export { TopicRecord } from "./records.js";
 export type { Form, NewRecord, Position, RecordOptions } from "./records.js";
+export type { Splits } from "./splits.js";
 export type { Time } from "./times.js";
 export type { WorkOptions } from "./worker.js";
 export { IdempotencyKeyReused, WriteError } from "./write.js";

@@ -20,12 +20,14 @@ export interface PageSettings {
   maxWaitMs?: number;
   keepTrying?: boolean;
   signal?: AbortSignal;
+  split?: string;
 }
 
 export class Pages {
   readonly #http: Http;
   readonly #path: string;
   readonly #settings: PageSettings;
+  readonly #headers: Record<string, string>;
   #maxWaitMs: number;
   /** Turns false for good when a record needs the JSON form. */
   #takesBinary = true;
@@ -35,6 +37,8 @@ export class Pages {
     this.#http = http;
     this.#path = `${topicPath}/records:read`;
     this.#settings = settings;
+    // A server lets requests of the lowest priority wait, so that writes keep their places.
+    this.#headers = settings.split === undefined ? {} : { priority: "u=7" };
     this.#maxWaitMs = settings.maxWaitMs ?? 0;
   }
 
@@ -83,7 +87,7 @@ export class Pages {
 
   async #binary(request: Query, signal: AbortSignal): Promise<Page> {
     this.#takesBinary = false;
-    const settings = { signal, headers: { accept: "application/octet-stream" } };
+    const settings = { signal, headers: { ...this.#headers, accept: "application/octet-stream" } };
     const answer = await this.#http.bytes("POST", this.#path, toJson({ ...FORMATS, ...request }), settings);
     // A gateway can drop the header.
     if (answer[0] !== 0) return this.#checked(this.#http.parse(new TextDecoder().decode(answer)));
@@ -95,7 +99,7 @@ export class Pages {
   async #request(request: Query, waitMs: number, signal: AbortSignal | undefined): Promise<Page> {
     const body = { ...FORMATS, ...request, max_wait_ms: waitMs || undefined };
     const deadline = this.#http.deadline(waitMs);
-    return this.#checked(await this.#http.json("POST", this.#path, body, { signal, deadline }));
+    return this.#checked(await this.#http.json("POST", this.#path, body, { signal, deadline, headers: this.#headers }));
   }
 
   #checked(answer: unknown): Page {

@@ -33,7 +33,7 @@ export interface Records<V = unknown> extends AsyncGenerator<TopicRecord<V>, voi
   readonly heldBack: ReadonlyMap<number, number>;
 }
 
-type Settings = ReaderOptions & { form: Form; follows: boolean; limit?: number };
+type Settings = ReaderOptions & { form: Form; follows: boolean; limit?: number; split?: string };
 
 export class Reader<V> {
   readonly #pages: Pages;
@@ -55,8 +55,9 @@ export class Reader<V> {
     this.#pages = pages;
     this.#start = start;
     this.#settings = settings;
-    this.#witness = new Witness(start);
-    this.#canResume = start.query.to === undefined || start.query.order !== undefined;
+    const isSplit = settings.split !== undefined;
+    this.#witness = new Witness(start, isSplit);
+    this.#canResume = !isSplit && (start.query.to === undefined || start.query.order !== undefined);
     this.#left = start.token === ENDED ? 0 : (settings.limit ?? Infinity);
   }
 

@@ -8,6 +8,7 @@ from ._producer import Producer
 from ._queue import Queue
 from ._read import Records
 from ._records import NewRecord, Position, TopicRecord
+from ._splits import Splits
 from ._write import IdempotencyKeyReused, WriteError
 
 __all__ = [
@@ -20,6 +21,7 @@ __all__ = [
     "Records",
     "RecordsLost",
     "Reject",
+    "Splits",
     "Tidemark",
     "TidemarkError",
     "Topic",

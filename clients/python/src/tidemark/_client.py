@@ -22,6 +22,7 @@ from ._queue import Queue
 from ._read import OnLost, Records
 from ._records import Form, Headers, NewRecord, Position, checked_form, to_base64, to_bytes
 from ._settings import warn_of_differences
+from ._splits import Splits, find_splits, parse_split
 from ._times import Time, duration_ms, for_api, time_ms
 from ._write import Writer
 
@@ -31,17 +32,20 @@ if TYPE_CHECKING:
 Filters = Sequence[Mapping[str, Any]]
 
 _NO_CONDITION: Any = object()
-_Read = TypeVar("_Read", bound=Callable[..., Records])
+_COMMITTED = ("isolation_level", "read_committed")
+_Read = TypeVar("_Read", bound=Callable[..., Records | Splits])
 
 
 def _warning_of_no_key(read: _Read) -> _Read:
     """Inside the method, an explicit None looks like the default."""
 
     @wraps(read)
-    def checked(*arguments: Any, **options: Any) -> Records:
+    def checked(*arguments: Any, **options: Any) -> Records | Splits:
         given = [name for name in ("exact_key", "key") if name in options]
         if given and all(options[name] is None for name in given):
             warn_once(f"{given[0]}=None selects the records of all keys. If you mean that, leave it out.")
+        if options.get("split", "") is None:
+            warn_once("split=None reads the whole topic. If you mean that, leave it out.")
         return read(*arguments, **options)
 
     return cast(_Read, checked)
@@ -196,6 +200,7 @@ class Topic:
         limit: int | None = None,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
+        split: str | None = None,
     ) -> Records:
         """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
 
@@ -204,15 +209,39 @@ class Topic:
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         With the `cursor` of an earlier read, it goes on from there to the present end, with that read's search.
         If both reads are `newest_first`, it goes on with the older records.
+        With a text of `splits` as `split`, it reads that part, and takes only `limit` and `on_lost` beside it.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
         query = _query(start, search, self._keys(key, exact_key), filters, decimal_mark, partition, read_committed)
-        query |= ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
+        query |= _end_and_order(end, newest_first)
+        if split is not None:
+            _refuse_beside_a_split(query, cursor)
+            pages = Pages(self._http, self._path, is_split=True)
+            return Records(pages, parse_split(self.name, split), self._encoder.form, on_lost, False, limit)
         if cursor and end is not None and not newest_first:
             raise ValueError("A read with a cursor has no end, unless it is newest first.")
         first = parse_cursor(self.name, cursor, query) if cursor else Cursor(self.name, query, None, {}, True)
         return Records(Pages(self._http, self._path), first, self._encoder.form, on_lost, False, limit)
+
+    @_warning_of_no_key
+    def splits(
+        self,
+        start: Time | None = None,
+        end: Time | None = None,
+        *,
+        search: str | None = None,
+        key: Any = None,
+        exact_key: Any = None,
+        filters: Filters | None = None,
+        decimal_mark: Literal["point", "comma"] | None = None,
+        partition: int | None = None,
+        newest_first: bool = False,
+        read_committed: bool = True,
+    ) -> Splits:
+        """Cuts what `read` would give now into parts. Each is a text for `read(split=…)`, in any thread or process."""
+        query = _query(start, search, self._keys(key, exact_key), filters, decimal_mark, partition, read_committed)
+        return find_splits(Pages(self._http, self._path), self.name, query | _end_and_order(end, newest_first))
 
     @_warning_of_no_key
     def follow(
@@ -309,6 +338,19 @@ def _key_text(key: Any) -> str:
     if isinstance(key, (bytes, bytearray, memoryview)):
         return f"base64:{b64encode(key).decode()}"
     return to_bytes(key).decode()
+
+
+def _end_and_order(end: Time | None, newest_first: bool) -> dict[str, Any]:
+    return ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
+
+
+def _refuse_beside_a_split(query: dict[str, Any], cursor: str | bytes | None) -> None:
+    if cursor:
+        raise ValueError("A split goes with no cursor. Leave out one of them.")
+    options = {"from": "start", "to": "end", "order": "newest_first", "isolation_level": "read_committed"}
+    given = [options.get(name, name) for name, value in query.items() if (name, value) != _COMMITTED]
+    if given:
+        raise ValueError(f"A split has its own selection. Give {', '.join(given)} to splits, and not to read.")
 
 
 def _query(

@@ -46,9 +46,10 @@ class LastSeen(NamedTuple):
 class Witness:
     """What a read has seen. It vouches only for that."""
 
-    def __init__(self, start: Cursor) -> None:
+    def __init__(self, start: Cursor, is_split: bool) -> None:
         self.has_ended = self.has_given_a_record = self.has_lost = False
         self._start = start
+        self._is_split = is_split
         self._has_key = any(name in start.query for name in KEYS)
         self._ends: dict[str, Any] = {"end_offsets": []}
         self._partitions = set(start.seen)
@@ -77,6 +78,8 @@ class Witness:
         query = self._start.query
         if self._start.topic != target.topic:
             return f"is of {self._start.topic}, not of {target.topic}"
+        if self._is_split:
+            return "is of a split, so it has seen only a part"
         if query.keys() & {"to", "search", "filters"} or query["isolation_level"] != "read_committed":
             return "must be committed, and have no end, search or filters"
         if self._start.is_backward and not self._start.caught_up:

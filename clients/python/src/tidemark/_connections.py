@@ -16,12 +16,15 @@ from ._login import proxy_for
 
 if TYPE_CHECKING:
     from socket import socket
+    from ssl import SSLContext
 
     from urllib3 import PoolManager
 
-_KEPT_CONNECTIONS = 32
+# An API lets up to so many threads read splits at once.
+_KEPT_CONNECTIONS = 1000
 # A connection can die without a sign while Lambda freezes the process. A request on it would wait until it times out.
 _MAX_IDLE_S = 10.0
+_RELOAD_CERTIFICATES_S = 60.0
 
 
 class Cancellation:
@@ -58,14 +61,47 @@ class Cancellation:
                 self._shut_down()
 
 
+class _Trust:
+    """Shares the trusted certificates among connections. To load them takes far more CPU time than a handshake."""
+
+    def __init__(self, ca: str | None) -> None:
+        self._ca = ca
+        self._context: SSLContext | None = None
+        self._next_load = 0.0
+
+    def settings(self) -> dict[str, Any]:
+        """Takes no lock, because a fork could copy it while it is held. One thread loads, and the others go on."""
+        if time.time() >= self._next_load:
+            self._next_load = time.time() + _RELOAD_CERTIFICATES_S
+            self._context = self._load()
+        return {"ssl_context": context} if (context := self._context) else {"ca_certs": self._ca}
+
+    def _load(self) -> SSLContext | None:
+        from urllib3.util.ssl_ import create_urllib3_context
+
+        context: SSLContext = create_urllib3_context()
+        try:
+            if self._ca:
+                context.load_verify_locations(self._ca)
+            else:
+                context.load_default_certs()
+        except OSError:
+            # The connection then loads the file itself, and its request reports the error.
+            return None
+        # urllib3 sets this for each connection, but OpenSSL allows no change while another thread connects.
+        context.set_alpn_protocols(["http/1.1"])
+        vars(context)["set_alpn_protocols"] = lambda _: None
+        return context
+
+
 class _Connection:
     """A pool of urllib3 with one connection, because a larger one cannot tell how long each has been idle."""
 
-    def __init__(self, url: str, ca: str | None, proxy: str | None) -> None:
+    def __init__(self, url: str, trust: dict[str, Any], proxy: str | None) -> None:
         # A function that only handles events never pays for this import.
         from urllib3 import PoolManager, ProxyManager, make_headers
 
-        settings: dict[str, Any] = {"maxsize": 1, "ca_certs": ca, "retries": False}
+        settings: dict[str, Any] = {"maxsize": 1, "retries": False, **trust}
         if proxy is None:
             self.manager = PoolManager(**settings)
         else:
@@ -99,7 +135,10 @@ class Connections:
         self._url = url
         self._ca = ca
         self._proxy = proxy_for(url)
-        self._idle = deque([_Connection(url, ca, self._proxy)])
+        # The handshake with a proxy needs a context of its own.
+        is_only_handshake = url.startswith("https:") and not (self._proxy or "").lower().startswith("https:")
+        self._trust = _Trust(ca) if is_only_handshake else None
+        self._idle = deque([self._connect()])
 
     @contextmanager
     def borrow(self, cancellation: Cancellation | None) -> Iterator[PoolManager]:
@@ -120,7 +159,13 @@ class Connections:
 
     def _take(self) -> _Connection:
         with suppress(IndexError):
+            # The oldest ones come first. After a wide read, no request would reach them again.
+            while not self._idle[0].is_usable():
+                self._idle.popleft().pool.close()
             while not (connection := self._idle.pop()).is_usable():
                 connection.pool.close()
             return connection
-        return _Connection(self._url, self._ca, self._proxy)
+        return self._connect()
+
+    def _connect(self) -> _Connection:
+        return _Connection(self._url, self._trust.settings() if self._trust else {"ca_certs": self._ca}, self._proxy)

@@ -55,14 +55,23 @@ class Cursor(NamedTuple):
             fields = {"back": fields}
         else:
             raise TidemarkError("The cursor of a read that is newest first needs a server of release 0.7.0 or later.")
-        return urlsafe_b64encode(to_json(fields).encode()).decode().rstrip("=")
+        return encode(fields)
+
+
+def encode(fields: dict[str, Any]) -> str:
+    return urlsafe_b64encode(to_json(fields).encode()).decode().rstrip("=")
+
+
+def decode(given: str | bytes) -> Any:
+    """Bytes come from the header of a record."""
+    text = given.decode() if isinstance(given, bytes) else given
+    return json.loads(urlsafe_b64decode(text.strip() + "=="))
 
 
 def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Cursor:
-    """Bytes come from the header of a record. `asked` is the query of this call."""
+    """`asked` is the query of this call."""
     try:
-        text = given.decode() if isinstance(given, bytes) else given
-        saved = json.loads(urlsafe_b64decode(text.strip() + "=="))
+        saved = decode(given)
         saved = saved.get("back", saved)
         seen = {int(partition): int(offset) for partition, offset in saved["seen"].items()}
         caught_up, topic_id = saved.get("caught_up", False), saved.get("topic_id")

@@ -83,13 +83,15 @@ class Http:
         path: str,
         body: Any = None,
         *,
+        headers: dict[str, str] | None = None,
         repeatable: bool = True,
         root: bool = False,
         deadline: float | None = None,
         cancellation: Cancellation | None = None,
     ) -> Any:
         sent = b"" if body is None else to_json(body).encode(errors="backslashreplace")
-        answer = self.send(method, path, sent, {}, repeatable, deadline or self.deadline(), root, cancellation)
+        deadline = deadline or self.deadline()
+        answer = self.send(method, path, sent, headers or {}, repeatable, deadline, root, cancellation)
         return self.parse(answer) if answer else None
 
     def parse(self, answer: bytes) -> Any:

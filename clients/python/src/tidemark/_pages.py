@@ -15,13 +15,18 @@ Page = dict[str, Any]
 
 # Text comes as it is, and all else as base64. So the stored bytes are known, and records with a schema are decoded too.
 FORMATS = {"key_format": "string", "value_format": "string"}
+# A server lets requests of the lowest priority wait, so that writes keep their places.
+_AFTER_WRITES = {"Priority": "u=7"}
 
 
 class Pages:
     """One thread fetches at a time. Any thread may cancel."""
 
-    def __init__(self, http: Http, topic_path: str, max_wait_ms: int = 0, keeps_trying: bool = False) -> None:
+    def __init__(
+        self, http: Http, topic_path: str, max_wait_ms: int = 0, keeps_trying: bool = False, is_split: bool = False
+    ) -> None:
         self.cancellation = Cancellation()
+        self.is_split = is_split
         self._http = http
         self._path = topic_path + "/records:read"
         self._max_wait_ms = max_wait_ms
@@ -71,7 +76,10 @@ class Pages:
         fields = {**FORMATS, **request, "max_wait_ms": wait_ms or None}
         body = {name: value for name, value in fields.items() if value is not None}
         deadline = self._http.deadline(wait_ms)
-        page = self._http.json("POST", self._path, body, deadline=deadline, cancellation=self.cancellation)
+        headers = _AFTER_WRITES if self.is_split else {}
+        page = self._http.json(
+            "POST", self._path, body, headers=headers, deadline=deadline, cancellation=self.cancellation
+        )
         if not isinstance(page, dict) or page.get("kind") != "KafkaRecordPage":
             raise self._http.strange_answer()
         return page

@@ -28,7 +28,7 @@ class Records(Iterator[TopicRecord]):
         self._on_lost = on_lost
         self._follows = follows
         # Forwards, only the API's own following gives a token at the end.
-        self._can_resume = start.is_backward or "to" not in start.query
+        self._can_resume = not pages.is_split and (start.is_backward or "to" not in start.query)
         self._left = limit
         self._is_ended = start.token == ENDED
         self._start = start
@@ -39,7 +39,7 @@ class Records(Iterator[TopicRecord]):
         self._skipped = 0
         self._pages_with_records = 0
         self._held_back: dict[int, int] = {}
-        self._witness = Witness(start)
+        self._witness = Witness(start, pages.is_split)
         # The cursors of the page, and how many of its records are done. Other threads get both in one step.
         self._place: tuple[PageCursors | None, int] = (None, 0)
 

@@ -22,7 +22,7 @@ _Bytes = bytes
 _BINARY = (bytes, bytearray, memoryview)
 _LIKE_JSON = re.compile(r'-?[\d.]+([eE][+-]?\d+)?|true|false|null|["\[{].*["\]}]', re.DOTALL)
 
-NO_CURSOR = "Only follow has a cursor, and a read that has no end or is newest first."
+NO_CURSOR = "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none."
 
 
 class NewRecord(NamedTuple):

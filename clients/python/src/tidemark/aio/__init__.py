@@ -110,6 +110,9 @@ class Topic:
     def read(self, *arguments: Any, **options: Any) -> Records:
         return Records(lambda: self._plain().read(*arguments, **options))
 
+    async def splits(self, *arguments: Any, **options: Any) -> tidemark.Splits:
+        return await _run(lambda: self._plain().splits(*arguments, **options))
+
     def follow(self, *arguments: Any, **options: Any) -> Records:
         """With `start="latest"`, await `ready()` before you write what the follower must see."""
         return Records(lambda: self._plain().follow(*arguments, **options))

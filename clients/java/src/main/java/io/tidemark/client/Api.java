@@ -99,6 +99,13 @@ final class Api {
                 new Request("POST", uri, headers, sent, true, Optional.of(isAbandoned)), timeout.plusMillis(waitMs));
     }
 
+    /** A server lets requests of the lowest priority wait, so that writes keep their places. */
+    byte[] pollSplit(String path, JsonNode body, boolean isBinary, BooleanSupplier isAbandoned) {
+        Map<String, String> headers = new HashMap<>(isBinary ? FOR_BINARY_ANSWER : JSON_BODY);
+        headers.put("Priority", "u=7");
+        return poll(path, headers, body, 0, isAbandoned);
+    }
+
     JsonNode parse(byte[] json) {
         try {
             return Json.MAPPER.readTree(json);

@@ -39,14 +39,13 @@ record Cursor(
     }
 
     static Cursor parse(String topic, String text) {
-        JsonNode saved;
+        JsonNode saved = decode(text);
         Map<Integer, Long> seen = new HashMap<>();
         try {
-            saved = Json.MAPPER.readTree(Base64.getUrlDecoder().decode(text.strip()));
             saved = saved.has("back") ? saved.path("back") : saved;
             saved.path("seen")
                     .forEachEntry((partition, offset) -> seen.put(Integer.valueOf(partition), offset.asLong()));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (NumberFormatException e) {
             saved = Json.object();
         }
         if (!(saved.path("query") instanceof ObjectNode query) || !saved.has("token")) {
@@ -66,8 +65,9 @@ record Cursor(
     }
 
     static String textOf(Optional<Supplier<Cursor>> cursor) {
-        return cursor.orElseThrow(() -> new TidemarkException(
-                        "Only follow has a cursor, and a read that has no end or is newest first."))
+        return cursor.orElseThrow(
+                        () -> new TidemarkException(
+                                "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none."))
                 .get()
                 .text();
     }
@@ -84,8 +84,21 @@ record Cursor(
         json.putPOJO("query", query).putPOJO("seen", seen);
         topicId.ifPresent(id -> json.put("topic_id", id));
         // Earlier clients refuse the form with "back". They would skip the wrong records.
-        String text = Json.text(isBackward() ? Json.object().putPOJO("back", json) : json);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+        return encode(isBackward() ? Json.object().putPOJO("back", json) : json);
+    }
+
+    static String encode(ObjectNode fields) {
+        byte[] json = Json.text(fields).getBytes(StandardCharsets.UTF_8);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(json);
+    }
+
+    /** Returns an empty object for a damaged text. */
+    static JsonNode decode(String text) {
+        try {
+            return Json.MAPPER.readTree(Base64.getUrlDecoder().decode(text.strip()));
+        } catch (IOException | IllegalArgumentException e) {
+            return Json.object();
+        }
     }
 
     /** Returns the options of a later call that differ from those of the first. */

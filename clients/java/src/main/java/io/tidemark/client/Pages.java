@@ -13,6 +13,7 @@ final class Pages {
     private final Api api;
     private final String path;
     private final boolean follows;
+    private final boolean readsOneSplit;
     private final boolean keepsTrying;
     private final CountDownLatch closed = new CountDownLatch(1);
     private long maxWaitMs;
@@ -28,6 +29,7 @@ final class Pages {
         this.api = api;
         this.path = topicPath + "/records:read";
         this.follows = follows;
+        this.readsOneSplit = query.isSplit();
         this.keepsTrying = follows && query.keepsTrying();
         this.maxWaitMs = follows ? query.maxWaitMs() : 0;
     }
@@ -108,7 +110,10 @@ final class Pages {
             return Optional.of(request(request, 0, reading));
         }
         takesBinary = false;
-        byte[] answer = api.pollBinary(path, Json.withFormats(request.deepCopy()), () -> isEnded(reading));
+        ObjectNode body = Json.withFormats(request.deepCopy());
+        byte[] answer = readsOneSplit
+                ? api.pollSplit(path, body, /* isBinary= */ true, this::isClosed)
+                : api.pollBinary(path, body, () -> isEnded(reading));
         Optional<Page> page = BinaryPage.parse(answer);
         takesBinary = page.isPresent();
         // A gateway can drop the header.
@@ -117,8 +122,9 @@ final class Pages {
 
     private Page request(ObjectNode request, long waitMs, Thread reading) {
         ObjectNode body = Json.withFormats(request.deepCopy());
-        byte[] answer =
-                api.poll(path, waitMs > 0 ? body.put("max_wait_ms", waitMs) : body, waitMs, () -> isEnded(reading));
+        byte[] answer = readsOneSplit
+                ? api.pollSplit(path, body, /* isBinary= */ false, this::isClosed)
+                : api.poll(path, waitMs > 0 ? body.put("max_wait_ms", waitMs) : body, waitMs, () -> isEnded(reading));
         Page page = Page.parse(answer).orElseThrow(api::strangeAnswer);
         takesBinary = takesBinary && page.records().stream().noneMatch(Fields::isDecoded);
         return page;

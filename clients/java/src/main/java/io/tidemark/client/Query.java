@@ -17,6 +17,7 @@ public final class Query {
     private ObjectNode selection = Json.object().put("isolation_level", "read_committed");
 
     private Optional<String> cursor = Optional.empty();
+    private Optional<String> split = Optional.empty();
     private boolean startsAtLatest;
     private long limit = Long.MAX_VALUE;
     private Duration maxWait = Duration.ZERO;
@@ -130,6 +131,11 @@ public final class Query {
         return with(copy -> copy.cursor = Optional.ofNullable(saved).filter(text -> !text.isEmpty()));
     }
 
+    /** Reads one text of {@link Topic#splits}. It has its own selection, and goes with no cursor. */
+    public Query split(String text) {
+        return with(copy -> copy.split = Optional.of(text));
+    }
+
     /** Lets each request of {@code follow} wait for records. That is free on a server, but not on Lambda. */
     public Query maxWait(Duration time) {
         return with(copy -> copy.maxWait = time);
@@ -148,6 +154,18 @@ public final class Query {
         return selection.has(field);
     }
 
+    boolean isSplit() {
+        return split.isPresent();
+    }
+
+    void requireSplittable() {
+        if (cursor.isPresent() || isSplit() || limit < Long.MAX_VALUE) {
+            String option = cursor.isPresent() ? "cursor" : isSplit() ? "split" : "limit";
+            throw new IllegalArgumentException("splits takes no " + option + ". Give it only to read.");
+        }
+        requireRead();
+    }
+
     void requireRead() {
         if (startsAtLatest) {
             throw new IllegalArgumentException("Only follow takes the start \"latest\".");
@@ -159,6 +177,15 @@ public final class Query {
 
     /** Returns where a read of this topic begins. */
     Cursor firstCursor(String topic, boolean follows) {
+        if (isSplit() && (follows || cursor.isPresent())) {
+            throw new IllegalArgumentException(
+                    follows
+                            ? "follow takes no split. Give it only to read."
+                            : "A split goes with no cursor. Leave out one of them.");
+        }
+        if (isSplit()) {
+            return Splits.parse(topic, split.orElseThrow(), selection);
+        }
         if (cursor.isEmpty()) {
             return Cursor.first(topic, selection, startsAtLatest);
         }
@@ -198,6 +225,7 @@ public final class Query {
         Query copy = new Query();
         copy.selection = selection.deepCopy();
         copy.cursor = cursor;
+        copy.split = split;
         copy.startsAtLatest = startsAtLatest;
         copy.limit = limit;
         copy.maxWait = maxWait;

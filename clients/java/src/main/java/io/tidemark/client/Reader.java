@@ -40,8 +40,8 @@ final class Reader implements Iterator<TopicRecord> {
         this.form = form;
         this.query = query;
         this.follows = follows;
-        this.canResume = follows || start.canResume();
-        this.witness = new Witness(start);
+        this.canResume = follows || (start.canResume() && !query.isSplit());
+        this.witness = new Witness(start, query.isSplit());
         this.position = () -> start;
         this.left = start.hasEnded() ? 0 : query.maxRecords();
     }

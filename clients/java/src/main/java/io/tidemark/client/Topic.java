@@ -218,6 +218,12 @@ public final class Topic {
         return new Records(() -> newReader(start, query, false));
     }
 
+    /** Cuts what {@link #read} would give now into parts. Each is a text for {@link Query#split}, in any thread or process. */
+    public Splits splits(Query query) {
+        query.requireSplittable();
+        return Splits.find(new Pages(api, path, query, /* follows= */ false), firstCursor(query, false));
+    }
+
     /** Works like {@link #read}, and goes on with new records until the thread is interrupted, or the records are closed. */
     public Records follow(Query query) {
         Cursor start = newReader(firstCursor(query, true), query, true).fixedStart();

@@ -23,12 +23,14 @@ final class Witness implements Condition.Basis {
     AtomicReference<Optional<Witness>> firstLoop = new AtomicReference<>(Optional.empty());
 
     private final Cursor start;
+    private final boolean isSplit;
     private final boolean hasKey;
     private final Set<Integer> partitions;
     private final Set<Optional<String>> keys = new HashSet<>();
     private JsonNode pageWithEnds = Json.object();
 
-    Witness(Cursor start) {
+    Witness(Cursor start, boolean isSplit) {
+        this.isSplit = isSplit;
         this.start = start;
         this.hasKey = start.query().has("key") || start.query().has("exact_key");
         this.partitions = new HashSet<>(start.seen().keySet());
@@ -81,6 +83,7 @@ final class Witness implements Condition.Basis {
     private void requireWholeRead(Target target) {
         ObjectNode query = start.query();
         require(start.topic().equals(target.topic()), "is of " + start.topic() + ", not of " + target.topic());
+        require(!isSplit, "is of a split, so it has seen only a part");
         require(
                 Stream.of("to", "search", "filters").noneMatch(query::hasNonNull)
                         && query.path("isolation_level").asText().equals("read_committed"),

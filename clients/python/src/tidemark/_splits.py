@@ -1,0 +1,64 @@
+"""Cuts a read into parts that can be read side by side. The text of a split is the same in the clients of all languages."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from ._cursor import KEYS, Cursor, decode, encode
+from ._errors import TidemarkError
+from ._http import lacks_field
+from ._pages import Page, Pages
+
+_SMALLEST_BYTES = 8 << 20
+_LARGEST_BYTES = 64 << 20
+# With several splits for each reader, all readers end at about the same time.
+_SPLITS_FOR_EACH_READER = 4
+
+
+class Splits(list[str]):
+    """The texts for `read(split=…)`: by partition, and in each partition in the order of the read."""
+
+    def __init__(self, texts: Iterable[str], max_parallel: int) -> None:
+        super().__init__(texts)
+        self.max_parallel = max_parallel
+        """Read at most so many splits at once, in all processes together. More can make writes fail."""
+
+
+def find_splits(pages: Pages, topic: str, query: dict[str, Any]) -> Splits:
+    def fetch(**options: Any) -> Page:
+        page = pages.fetch(query | options, False)
+        assert page is not None, "nobody else can cancel these pages"
+        return page
+
+    def text(token: str | None) -> str:
+        return encode({"split": {"topic": topic, "query": dict(sorted(query.items())), "token": token}})
+
+    # Only a page tells of the key index without a further right. With that index, splits would cost more than the chain.
+    if query.keys() & KEYS and "max_parallel" not in fetch(limit=1):
+        return Splits([text(None)], 1)
+    try:
+        # This plan has one split, and estimates the size of the rest.
+        plan = fetch(split_bytes=_SMALLEST_BYTES, limit=1)
+    except TidemarkError as error:
+        if lacks_field(error, "split_bytes"):
+            return Splits([text(None)], 1)
+        raise
+    entries = list(plan["splits"])
+    share = sum(each["bytes"] for each in entries) // (plan["max_parallel"] * _SPLITS_FOR_EACH_READER)
+    while "next_page_token" in plan:
+        plan = fetch(split_bytes=min(max(share, _SMALLEST_BYTES), _LARGEST_BYTES), page_token=plan["next_page_token"])
+        entries += plan["splits"]
+    entries.sort(key=lambda each: each["partition_id"])
+    return Splits((text(each["page_token"]) for each in entries if "page_token" in each), plan["max_parallel"])
+
+
+def parse_split(topic: str, given: str) -> Cursor:
+    try:
+        saved = decode(given)["split"]
+        first = Cursor(saved["topic"], dict(saved["query"]), saved["token"], {}, saved["token"] is None)
+    except (ValueError, LookupError, TypeError, AttributeError):
+        raise TidemarkError("The split is damaged. Pass one text of splits(), exactly as it was given.") from None
+    if first.topic != topic:
+        raise TidemarkError(f"The split is for the topic {first.topic}, not for {topic}.")
+    return first

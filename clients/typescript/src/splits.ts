@@ -1,0 +1,65 @@
+/** Cuts a read into parts that can be read side by side. The text of a split is the same in the clients of all languages. */
+
+import { type Cursor, decode, encode, KEYS, type Query } from "./cursor.js";
+import { TidemarkError } from "./errors.js";
+import { lacksField } from "./http.js";
+import type { Page, Pages } from "./pages.js";
+
+const SMALLEST_BYTES = 8 << 20;
+const LARGEST_BYTES = 64 << 20;
+/** With several splits for each reader, all readers end at about the same time. */
+const SPLITS_FOR_EACH_READER = 4;
+
+/** The texts for `read({ split })`: by partition, and in each partition in the order of the read. */
+export interface Splits extends Array<string> {
+  /** Read at most so many splits at once, in all processes together. More can make writes fail. */
+  readonly maxParallel: number;
+}
+
+interface Plan extends Page {
+  max_parallel: number;
+  splits: { partition_id: number; bytes: number; page_token?: string }[];
+}
+
+export async function findSplits(pages: Pages, topic: string, asked: Query): Promise<Splits> {
+  const query = Object.fromEntries(Object.entries(asked).sort(([a], [b]) => (a < b ? -1 : 1)));
+  const fetch = async (options: Query): Promise<Plan> => (await pages.fetch({ ...query, ...options }, false)) as Plan;
+  const splitsOf = (tokens: (string | null)[], maxParallel: number): Splits => {
+    const texts = tokens.map((token) => encode({ split: { topic, query, token } }));
+    return Object.assign(texts, { maxParallel });
+  };
+
+  // Only a page tells of the key index without a further right. With that index, splits would cost more than the chain.
+  if (KEYS.some((name) => query[name] !== undefined) && !("max_parallel" in (await fetch({ limit: 1 })))) {
+    return splitsOf([null], 1);
+  }
+  let plan: Plan;
+  try {
+    // This plan has one split, and estimates the size of the rest.
+    plan = await fetch({ split_bytes: SMALLEST_BYTES, limit: 1 });
+  } catch (error) {
+    if (lacksField(error, "split_bytes")) return splitsOf([null], 1);
+    throw error;
+  }
+  const entries = [...plan.splits];
+  const total = entries.reduce((sum, each) => sum + each.bytes, 0);
+  const share = Math.floor(total / (plan.max_parallel * SPLITS_FOR_EACH_READER));
+  const size = Math.min(Math.max(share, SMALLEST_BYTES), LARGEST_BYTES);
+  while (plan.next_page_token) {
+    plan = await fetch({ split_bytes: size, page_token: plan.next_page_token });
+    entries.push(...plan.splits);
+  }
+  const tokens = entries.sort((a, b) => a.partition_id - b.partition_id).flatMap((each) => each.page_token ?? []);
+  return splitsOf(tokens, plan.max_parallel);
+}
+
+export function parseSplit(topic: string, given: string): Cursor {
+  const saved = decode<{ split?: Cursor }>(given)?.split;
+  if (!saved?.query || saved.token === undefined) {
+    throw new TidemarkError("The split is damaged. Pass one text of splits(), exactly as it was given.");
+  }
+  if (saved.topic !== topic) {
+    throw new TidemarkError(`The split is for the topic ${saved.topic}, not for ${topic}.`);
+  }
+  return { topic, query: saved.query, token: saved.token, seen: {}, caught_up: saved.token === null };
+}
