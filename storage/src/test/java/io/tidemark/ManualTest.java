@@ -48,6 +48,17 @@ final class ManualTest {
                 .allMatch(version.get(0)::equals);
     }
 
+    /** The tests of deployments run the commands of the guide. */
+    @Test
+    void readmeDeploysToLocalStackAsItsGuideDoes() throws IOException {
+        String commands = "(?s)```sh\n(docker compose [^\n]* up .*?)```";
+        String guide = find(commands, RepositoryFiles.ROOT.resolve("localstack/README.md"))
+                .get(0);
+
+        assertThat(find(commands, RepositoryFiles.ROOT.resolve("README.md")))
+                .containsExactly(guide.replaceAll(" +#.*", ""));
+    }
+
     private static List<String> find(String pattern, Path file) throws IOException {
         return Pattern.compile(pattern)
                 .matcher(Files.readString(file))

@@ -28,26 +28,29 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
-        // Only commands in "console" code blocks are run. The README has two more commands in its normal text: one
-        // streams records, and one deletes the topic. To test them too, append them as a code block to a README copy.
-        String readme = Files.readString(Path.of("..", "README.md"));
-        String stream = "-N -H 'Accept: text/event-stream'";
-        String delete = "curl -X DELETE \"$topics/orders\"";
-        assertThat(readme).contains(stream, "offset=latest", delete);
-        String commandsInText = """
-                ```console
-                $ record='{"value":{"type":"JSON","data":"new"}}'
-                $ curl -s -D - %s "$topics/orders/partitions/0/records?offset=latest&limit=1" |
-                >   { read -r status; curl -so /dev/null "$topics/orders/records" -H "$json" -d "$record"; grep ^id; }
-                id: 1
-                $ %s -s
-                ```
-                """.formatted(stream, delete);
-
-        assertSucceeds(Files.writeString(directory.resolve("README.md"), readme + commandsInText)
-                .toString());
+    void readmeCommandsCanBeRunASecondTimeOnTheSameServer() throws Exception {
         assertSucceeds("README.md");
+        assertSucceeds("README.md");
+    }
+
+    /** The guide has this command in its text, because it never ends. Only commands in "console" blocks are run. */
+    @Test
+    void streamOfTheHttpGuideShowsANewRecord(@TempDir Path directory) throws Exception {
+        String stream = "-N -H 'Accept: text/event-stream'";
+        String path = "partitions/0/records?offset=latest";
+        assertThat(Files.readString(Path.of("..", "docs", "http.md"))).contains(stream, path);
+        String page = """
+                ```console
+                $ topics=http://127.0.0.1:8080/v3/clusters/local/topics json='Content-Type: application/json'
+                $ curl -so /dev/null "$topics" -H "$json" -d '{"topic_name":"watched"}'
+                $ curl -s -D - %s "$topics/watched/%s&limit=1" |
+                >   { read -r status; curl -so /dev/null "$topics/watched/values" -H "$json" -d 7; grep ^id; }
+                id: 0
+                $ curl -s -X DELETE "$topics/watched"
+                ```
+                """.formatted(stream, path);
+
+        assertSucceeds(Files.writeString(directory.resolve("stream.md"), page).toString());
     }
 
     @Test
