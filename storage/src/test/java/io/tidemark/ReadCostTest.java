@@ -97,7 +97,7 @@ final class ReadCostTest {
         void fetchAllPartitions(long endOffset) {
             List<FetchResult> results = tidemark.fetch(
                     partitions().mapToObj(number -> request(number, 0)).toList(), 50 << 20, ByteBuffer::allocate);
-            assertThat(results).allMatch(result -> ((FetchedBatches) result).nextOffset() == endOffset);
+            assertThat(results).isNotEmpty().allMatch(result -> ((FetchedBatches) result).nextOffset() == endOffset);
         }
 
         private FetchRequest request(int partition, long offset) {

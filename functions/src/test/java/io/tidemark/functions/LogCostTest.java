@@ -140,6 +140,7 @@ class LogCostTest {
 
         assertThat(read).contains(InvocationMetric.SUBSCRIPTION_LAG);
         assertThat(read)
+                .isNotEmpty()
                 .allSatisfy(metric -> assertThat(essentialMetricsOf(call -> call.add(metric, 1)))
                         .contains(metric.fieldName()));
     }

@@ -118,7 +118,9 @@ class LongAnswersTest {
         assertThat(results)
                 .map(result -> result.path("offset").asInt(-1))
                 .isEqualTo(IntStream.range(0, 5_000).boxed().toList());
-        assertThat(results).allMatch(result -> result.at("/value/schema_id").isInt() && result.has("warning"));
+        assertThat(results)
+                .isNotEmpty()
+                .allMatch(result -> result.at("/value/schema_id").isInt() && result.has("warning"));
     }
 
     @Test

@@ -151,7 +151,9 @@ class PagesOfRecordsTest {
                         .formatted(format, format, accepted);
                 JsonNode data = json(ok(host.send("POST", TOPIC + "/queues/g/deliveries:receive", headers, body)))
                         .path("data");
-                assertThat(data).allMatch(each -> each.path("delivery_count").asInt() == 1);
+                assertThat(data)
+                        .isNotEmpty()
+                        .allMatch(each -> each.path("delivery_count").asInt() == 1);
                 add(read, data.valueStream().map(this::record).toList());
                 accepted = data.valueStream()
                         .map(each -> "{\"type\":\"ACCEPT\",\"lock\":" + each.path("lock") + "}")
@@ -267,7 +269,7 @@ class PagesOfRecordsTest {
                             new SubscriptionAndPartition(topic.partition(0), new SubscriptionName("s")),
                             subscriber,
                             RequestDeadline.NONE);
-            assertThat(sizes).allMatch(size -> size <= LambdaApiHost.MAX_PAYLOAD_BYTES);
+            assertThat(sizes).isNotEmpty().allMatch(size -> size <= LambdaApiHost.MAX_PAYLOAD_BYTES);
             return offsets;
         }
 

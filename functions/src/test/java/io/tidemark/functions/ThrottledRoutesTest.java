@@ -172,6 +172,7 @@ final class ThrottledRoutesTest {
     void oneThrottledStoreCallChangesNoAnswer() {
         Run undisturbed = new Run(0);
         assertThat(undisturbed.answers)
+                .isNotEmpty()
                 .allSatisfy(
                         answer -> assertThat(answer).startsWith("20").doesNotContainPattern("\"error_code\":[3-9]"));
         assertThat(undisturbed.mostCalls).isGreaterThan(10);

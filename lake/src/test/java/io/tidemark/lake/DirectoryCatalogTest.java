@@ -45,6 +45,7 @@ class DirectoryCatalogTest {
         assertThat(run(new DirectoryCatalog(lake.root)).failedTables()).isEmpty();
 
         assertThat(modes.entrySet())
+                .isNotEmpty()
                 .allSatisfy(file -> assertThat(Files.getPosixFilePermissions(table.resolve(file.getKey())))
                         .isEqualTo(PosixFilePermissions.fromString(file.getValue())));
     }

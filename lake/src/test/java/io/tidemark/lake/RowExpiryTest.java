@@ -73,7 +73,7 @@ class RowExpiryTest {
 
     private void assertNoRowEarlyOrTooLate() {
         List<Long> rows = timestamps();
-        assertThat(rows).allMatch(ms -> ms >= hoursAgo(110));
+        assertThat(rows).isNotEmpty().allMatch(ms -> ms >= hoursAgo(110));
         assertThat(rows.stream().filter(ms -> ms >= hoursAgo(100)).toList())
                 .isEqualTo(written.stream().filter(ms -> ms >= hoursAgo(100)).toList());
     }

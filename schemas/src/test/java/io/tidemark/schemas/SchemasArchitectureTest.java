@@ -25,7 +25,7 @@ final class SchemasArchitectureTest {
     @Test
     void packagesUseOnlyEarlierOnes() {
         ArchitectureRules.inOrder(ORDER).forEach(rule -> rule.check(CLASSES));
-        assertThat(CLASSES).allMatch(type -> ORDER.contains(type.getPackageName()));
+        assertThat(CLASSES).isNotEmpty().allMatch(type -> ORDER.contains(type.getPackageName()));
     }
 
     @Test

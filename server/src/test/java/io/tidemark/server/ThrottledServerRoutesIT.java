@@ -109,7 +109,9 @@ final class ThrottledServerRoutesIT {
     @Test
     void throttledFirstAttemptsChangeNoAnswer(@TempDir Path first, @TempDir Path second) throws StartupException {
         List<String> undisturbed = answers(first, new FaultInjector(), () -> {});
-        assertThat(undisturbed).allSatisfy(answer -> assertThat(answer).startsWith("20"));
+        assertThat(undisturbed)
+                .isNotEmpty()
+                .allSatisfy(answer -> assertThat(answer).startsWith("20"));
         FaultInjector faults = new FaultInjector().withCause(Kind.THROTTLED);
         Set<StoreCall> toRepeat = ConcurrentHashMap.newKeySet();
 

@@ -168,7 +168,7 @@ final class LogCopyTest {
         LogCopy.Summary summary = copy(reads, new FaultInjector().loseAtRandom(new Random(1), 60), 5);
 
         assertCopied();
-        assertThat(reads.calls()).noneMatch(StoreCall::isWrite);
+        assertThat(reads.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
         assertThat(source.audit().orphanObjects()).isOne();
         assertThat(summary.audit().orphanObjects()).isZero();
         assertThat(summary.audit().findings()).isEmpty();
@@ -542,7 +542,7 @@ final class LogCopyTest {
 
         assertThatThrownBy(() -> copy(writes)).hasMessageContaining(cause);
 
-        assertThat(writes.calls()).noneMatch(StoreCall::isWrite);
+        assertThat(writes.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
     }
 
     @Test

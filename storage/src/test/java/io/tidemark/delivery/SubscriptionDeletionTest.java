@@ -67,6 +67,7 @@ final class SubscriptionDeletionTest {
         void assertOnlyDeadLettersStay() {
             assertThat(store.list(Optional.empty())).isEmpty();
             assertThat(partitions)
+                    .isNotEmpty()
                     .allMatch(partition -> store.cursors(partition).isEmpty());
             assertThat(env.deadLetters()).hasSize(2);
         }

@@ -38,7 +38,7 @@ final class SubscriptionLagTest {
     @Test
     void lagOfDeliveriesThatNeverRunIsMeasuredWithoutTheBucket() {
         assertThat(measure()).contains(Duration.ofMinutes(21));
-        assertThat(faults.calls()).noneMatch(StoreCall::isForObjects);
+        assertThat(faults.calls()).isNotEmpty().noneMatch(StoreCall::isForObjects);
         assertThat(env.progress(1).behind()).contains(Duration.ofMinutes(21));
     }
 

@@ -151,7 +151,7 @@ final class TimeIndexEntryTest {
             }
         }
         for (String sort : List.of(sort(10, 0), sort(10, Long.MAX_VALUE), "H", "B#1", "S#1", "A#1", "J1#1")) {
-            assertThat(ranges).noneMatch(range -> isIn(range, sort));
+            assertThat(ranges).isNotEmpty().noneMatch(range -> isIn(range, sort));
         }
     }
 

@@ -35,6 +35,7 @@ final class LookupRoundTest {
         assertThat(lookUp(log.process(faults))).containsOnly(KafkaError.KAFKA_STORAGE_ERROR);
         assertThat(faults.calls())
                 .filteredOn(call -> call.key().startsWith("P#"))
+                .isNotEmpty()
                 .allMatch(call -> call.kind() == CallType.GET_ALL);
     }
 

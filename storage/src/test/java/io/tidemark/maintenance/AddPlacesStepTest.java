@@ -55,6 +55,7 @@ final class AddPlacesStepTest {
         assertThat(entries.stream().flatMap(entry -> TimedLog.spansOf(entry).spans().stream()))
                 .hasSize(2 * BATCHES_PER_SEGMENT);
         assertThat(entries)
+                .isNotEmpty()
                 .allMatch(entry -> ItemSize.bytes(
                                 TimeIndexEntry.key(log.topic().partition(0), 1, entry.timestampMs()), entry.encode())
                         <= 1_024);
@@ -165,7 +166,7 @@ final class AddPlacesStepTest {
 
         log.passes(Duration.ofMinutes(11));
         log.runDue(StoreInterceptor.NONE);
-        assertThat(log.entries()).allMatch(entry -> entry.places().isPresent());
+        assertThat(log.entries()).isNotEmpty().allMatch(entry -> entry.places().isPresent());
     }
 
     @Test

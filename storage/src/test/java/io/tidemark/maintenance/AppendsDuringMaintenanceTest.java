@@ -75,7 +75,7 @@ final class AppendsDuringMaintenanceTest {
         assertThat(skipped.keySet())
                 .as("only a seal can be skipped, because an append can seal first")
                 .isSubsetOf(MaintenanceStepName.SEAL);
-        assertThat(heads()).allMatch(head -> head.offsets().high() == appended);
+        assertThat(heads()).isNotEmpty().allMatch(head -> head.offsets().high() == appended);
         assertThat(env.audit(AuditScope.quick()).findings()).isEmpty();
     }
 
@@ -93,6 +93,7 @@ final class AppendsDuringMaintenanceTest {
                         SweepEnvironment.batch(env.now().toEpochMilli())))
                 .toList();
         assertThat(writer.produce(new ProduceRequest(Optional.empty(), batches)))
+                .isNotEmpty()
                 .allMatch(ResultOrError.Success.class::isInstance);
         appended++;
     }

@@ -135,6 +135,7 @@ final class EndTransactionsConflictTest {
     void failureToAbortOneTransactionDoesNotStopOtherAborts() {
         List<StoreCall> calls = countCallsOfRun();
         int read = calls.indexOf(read());
+        assertThat(calls.lastIndexOf(commit())).isGreaterThan(read);
         for (StoreCall failing : calls.subList(read, calls.lastIndexOf(commit()) + 1)) {
             String where = "a failure of " + failing;
             prepare();

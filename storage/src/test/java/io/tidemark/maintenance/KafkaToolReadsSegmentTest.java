@@ -90,6 +90,7 @@ final class KafkaToolReadsSegmentTest {
                     .toList();
             assertThat(lines)
                     .as("errors of the tool")
+                    .isNotEmpty()
                     .noneMatch(line -> line.contains("mismatch") || line.contains("xception"))
                     .noneMatch(line -> line.contains("isvalid: false"));
             assertThat(lines)
@@ -154,6 +155,7 @@ final class KafkaToolReadsSegmentTest {
             sent.get(partition).add(new DumpedBatch(base, base + count - 1, count));
         }
         assertThat(env.process().produce(new ProduceRequest(transactionalId, request)))
+                .isNotEmpty()
                 .allMatch(ResultOrError.Success.class::isInstance);
     }
 

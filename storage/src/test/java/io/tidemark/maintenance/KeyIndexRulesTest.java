@@ -90,7 +90,7 @@ final class KeyIndexRulesTest {
 
     private void assertNewKeyNeedsNoScan(FaultInjector calls) {
         assertThat(read("new", calls, RangeQuery.Order.TIME)).isEmpty();
-        assertThat(calls.calls()).noneMatch(OF_RECORDS);
+        assertThat(calls.calls()).isNotEmpty().noneMatch(OF_RECORDS);
     }
 
     private List<KeyFile> files() {
@@ -276,7 +276,7 @@ final class KeyIndexRulesTest {
         FaultInjector calls = new FaultInjector();
         log.runDue(calls);
         read("a", calls, RangeQuery.Order.NEWEST);
-        assertThat(calls.calls()).noneMatch(OF_INDEX);
+        assertThat(calls.calls()).isNotEmpty().noneMatch(OF_INDEX);
 
         log.configure(TopicConfig.KEY_INDEX, "true");
         log.runDue(calls);

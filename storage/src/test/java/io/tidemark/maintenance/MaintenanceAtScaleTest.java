@@ -122,6 +122,7 @@ final class MaintenanceAtScaleTest {
         functions.finish();
 
         assertThat(functions.reports)
+                .isNotEmpty()
                 .allMatch(report -> report.failed().isEmpty())
                 .noneMatch(report ->
                         report.lags().merge().filter(Duration::isNegative).isPresent());

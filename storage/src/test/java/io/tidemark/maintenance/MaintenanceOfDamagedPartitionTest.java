@@ -96,7 +96,7 @@ final class MaintenanceOfDamagedPartitionTest {
             for (int partition : new int[] {0, 2}) {
                 assertThat(env.head(partition).offsets().merged()).isEqualTo(2L * ConcurrentChangeEnvironment.PAGE);
             }
-            assertThat(needed).allMatch(env::exists);
+            assertThat(needed).isNotEmpty().allMatch(env::exists);
             env.passes(Duration.ofDays(2));
         }
     }

@@ -281,7 +281,7 @@ final class MoveIdleProducersOutOfHeadStepTest {
         }
         heads.update(others);
         heads.runAll(step);
-        assertThat(heads.head().producers().keySet()).allMatch(id -> id >= 100);
+        assertThat(heads.head().producers().keySet()).isNotEmpty().allMatch(id -> id >= 100);
         ItemUpdate.Builder removal = ItemUpdate.builder();
         for (int id = 100; id < 108; id++) {
             removal.remove(PartitionHead.producer(id)).remove(PartitionHead.producerOffset(id));

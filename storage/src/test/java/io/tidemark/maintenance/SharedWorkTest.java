@@ -81,7 +81,10 @@ final class SharedWorkTest {
     }
 
     private static void assertCompacted(TestEnvironment env, List<PartitionId> ids, String where) {
-        assertThat(ids).as(where).allMatch(id -> env.head(id).offsets().cleaned() == APPENDS);
+        assertThat(ids)
+                .as(where)
+                .isNotEmpty()
+                .allMatch(id -> env.head(id).offsets().cleaned() == APPENDS);
     }
 
     @ParameterizedTest
@@ -126,6 +129,7 @@ final class SharedWorkTest {
         }
         functions.finish();
         assertThat(functions.reports)
+                .isNotEmpty()
                 .allMatch(
                         report -> report.failed().isEmpty() && report.skipped().isEmpty());
         assertCompacted(env, ids, runs + " runs");
@@ -333,6 +337,6 @@ final class SharedWorkTest {
         assertCompacted(env, ids, "by a helper");
         assertThat(report.swept()).isEmpty();
         assertThat(report.lags().oldestDue()).isEmpty();
-        assertThat(calls.calls()).noneMatch(call -> call.key().equals("N run"));
+        assertThat(calls.calls()).isNotEmpty().noneMatch(call -> call.key().equals("N run"));
     }
 }

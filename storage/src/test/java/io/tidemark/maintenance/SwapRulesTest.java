@@ -392,7 +392,7 @@ final class SwapRulesTest {
         log.run(calls, JOIN);
 
         assertThat(begins()).containsExactly(0L, 5L);
-        assertThat(calls.calls()).noneMatch(StoreCall::isForObjects);
+        assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isForObjects);
         assertThat(StoredPlaces.entries(log.items(), log.partition)).hasSize(2);
     }
 
@@ -459,7 +459,7 @@ final class SwapRulesTest {
             log.deleteBefore(4);
             log.live(Duration.ofDays(3));
             log.sweepAllOrphans();
-            assertThat(versions.keySet()).noneMatch(log::exists);
+            assertThat(versions.keySet()).isNotEmpty().noneMatch(log::exists);
 
             log.itemsOf(log.partition).forEach(entry -> log.items().delete(entry.key(), List.of()));
             backup.forEach(entry -> log.items().put(entry.key(), entry.item(), List.of()));
@@ -493,7 +493,9 @@ final class SwapRulesTest {
         replace("a1=new@99");
         log.deleteBefore(1);
         log.live(Duration.ofDays(2));
-        assertThat(log.itemsOf(log.partition)).noneMatch(entry -> ItemFormatVersion.isForSwaps(entry.item()));
+        assertThat(log.itemsOf(log.partition))
+                .isNotEmpty()
+                .noneMatch(entry -> ItemFormatVersion.isForSwaps(entry.item()));
         assertThat(log.items().get(OrphanSweepCursor.key()).filter(ItemFormatVersion::isForSwaps))
                 .isEmpty();
 

@@ -119,7 +119,7 @@ class MigrationTest {
         assertThat(first.count(StoreCall.CallType.PUT))
                 .as("with the item that names the layout, and the cursor of the sweep")
                 .isEqualTo(old.size() + 2);
-        assertThat(second.calls()).noneMatch(StoreCall::isWrite);
+        assertThat(second.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
     }
 
     @Test
@@ -127,7 +127,7 @@ class MigrationTest {
         FaultInjector calls = new FaultInjector();
 
         assertThat(run(layout1(), calls, Mode.DRY_RUN)).isEqualTo(new Migration.Result(1, old.size(), List.of()));
-        assertThat(calls.calls()).noneMatch(StoreCall::isWrite);
+        assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
     }
 
     @Test
@@ -151,7 +151,7 @@ class MigrationTest {
         assertThatThrownBy(() -> run(items, calls, Mode.UNPACED))
                 .isInstanceOf(UnreadableItemException.class)
                 .hasMessageContaining("Run the release that wrote it");
-        assertThat(calls.calls()).noneMatch(StoreCall::isWrite);
+        assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
     }
 
     @Test

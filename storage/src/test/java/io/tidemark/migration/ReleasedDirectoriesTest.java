@@ -49,7 +49,7 @@ class ReleasedDirectoriesTest {
                     .isEqualTo(layout);
             assertThat(migration.layout()).isEqualTo(StoreLayout.NEWEST);
         }
-        assertThat(AllItems.in(sample.data()).values()).noneMatch(Layout1Items::hasLayout1);
+        assertThat(AllItems.in(sample.data()).values()).isNotEmpty().noneMatch(Layout1Items::hasLayout1);
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
             migrated.assertAnswersLikeItsRelease();
@@ -212,6 +212,7 @@ class ReleasedDirectoriesTest {
         }
 
         assertThat(AllItems.in(sample.data()).values())
+                .isNotEmpty()
                 .allSatisfy(item -> assertThat(item.attribute("v")).contains(ItemValue.of(2)));
         assertThat(sample.data().resolve("manifest")).doesNotExist();
         try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {

@@ -134,7 +134,7 @@ final class AppendRecordsTest {
                 TopicEnvironment.TOPIC, List.of(to(0, "a", 1), keyed("b")), Optional.empty(), Optional.empty()));
 
         assertThat(answers).hasSize(2);
-        answers.forEach(answer -> assertRefused(answer, KafkaError.KAFKA_STORAGE_ERROR));
+        assertThat(answers).isNotEmpty().allSatisfy(answer -> assertRefused(answer, KafkaError.KAFKA_STORAGE_ERROR));
     }
 
     @Test
@@ -143,7 +143,7 @@ final class AppendRecordsTest {
         List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                 new TopicName("compacted"), List.of(anywhere("a"), anywhere("b")), Optional.empty(), Optional.empty()));
 
-        answers.forEach(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
+        assertThat(answers).isNotEmpty().allSatisfy(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
         assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
     }
 
@@ -156,7 +156,9 @@ final class AppendRecordsTest {
                 Optional.of(idAndSequence(7, 0, 0)),
                 Optional.empty());
 
-        process.produceRecords(request).forEach(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
+        assertThat(process.produceRecords(request))
+                .isNotEmpty()
+                .allSatisfy(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
         assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
     }
 
@@ -183,7 +185,7 @@ final class AppendRecordsTest {
                 process.produceRecords(idempotent(idAndSequence(7, 0, 0), to(2, "a", 10), to(1, "b", 20)));
 
         assertThat(answers).hasSize(2);
-        answers.forEach(answer -> assertRefused(answer, KafkaError.INVALID_REQUEST));
+        assertThat(answers).isNotEmpty().allSatisfy(answer -> assertRefused(answer, KafkaError.INVALID_REQUEST));
         assertThat(gate.count(CallType.UPDATE)).isZero();
     }
 
@@ -205,7 +207,9 @@ final class AppendRecordsTest {
                 Optional.empty()));
 
         assertThat(answers).hasSize(3);
-        answers.forEach(answer -> assertRefused(answer, KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
+        assertThat(answers)
+                .isNotEmpty()
+                .allSatisfy(answer -> assertRefused(answer, KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
     }
 
     @Test

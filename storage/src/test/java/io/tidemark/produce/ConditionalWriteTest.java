@@ -65,7 +65,7 @@ final class ConditionalWriteTest {
         assertThat(ANN.appendIf(own, sameKey(1))).isEqualTo("CHANGED 2");
         assertThat(ANN.appendIf(own, sameKey(2))).isEqualTo("CHANGED 2");
         assertThat(ANN.appendIf(own, anyKey(3))).isEqualTo("CHANGED 3");
-        assertThat(faults.calls()).noneMatch(StoreCall::isWrite);
+        assertThat(faults.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
         assertThat(ANN.appendIf(own, sameKey(3))).isEqualTo("stored 4");
     }
 
@@ -323,6 +323,7 @@ final class ConditionalWriteTest {
         value(other.topics().grow(TOPIC, 5, false));
 
         assertThat(writes)
+                .isNotEmpty()
                 .allSatisfy(write -> assertThat(write.appendIf(env.process(), anyKey(0)))
                         .isEqualTo("repeated " + writes.indexOf(write)));
         assertThat(IntStream.range(1, 5)).allMatch(i -> env.head(i).offsets().high() == 0);

@@ -78,6 +78,7 @@ final class IdempotencyKeyTest {
 
         assertThat(env.process().produceRecords(requestTo("0 0 0")))
                 .map(TopicEnvironment::value)
+                .isNotEmpty()
                 .allMatch(result -> result.repeated() && !result.differs())
                 .extracting(RecordAppendResult::offset)
                 .containsExactly(0L, 1L, 2L);
@@ -111,6 +112,7 @@ final class IdempotencyKeyTest {
 
         assertThat(env.process().produceRecords(request(TopicEnvironment.TOPIC, again)))
                 .map(TopicEnvironment::value)
+                .isNotEmpty()
                 .allMatch(RecordAppendResult::repeated)
                 .extracting(RecordAppendResult::differs)
                 .containsExactly(true, false, true, false, true);

@@ -134,7 +134,9 @@ final class IdempotentAppendTest {
                             new PartitionBatch(
                                     TopicEnvironment.partition(1), idempotent(idAndSequence(7, 0, 0), "b", 11)))));
 
-            answers.forEach(answer -> assertThat(value(answer).baseOffset()).isZero());
+            assertThat(answers)
+                    .hasSize(2)
+                    .allSatisfy(answer -> assertThat(value(answer).baseOffset()).isZero());
         } finally {
             pool.shutdownNow();
         }

@@ -173,6 +173,7 @@ final class SplitRequestTest {
         records.add(record(0, env.clock().millis(), 930));
 
         assertThat(env.process().produceRecords(withKey(records)))
+                .isNotEmpty()
                 .allSatisfy(result -> assertThat(result)
                         .asString()
                         .contains("message=Only the first 3 ", "max.message.bytes is 1000. Each fits alone."));
@@ -199,6 +200,7 @@ final class SplitRequestTest {
         env.process().produceRecords(withKey(records.subList(0, 2))).forEach(result -> value(result));
 
         assertThat(env.process().produceRecords(withKey(records)))
+                .isNotEmpty()
                 .allSatisfy(result -> assertThat(result)
                         .asString()
                         .contains("INVALID_REQUEST", "message=An earlier request with this Idempotency-Key"));

@@ -338,7 +338,7 @@ final class FunctionRunTest {
 
         assertThat(two.values()).containsExactly(List.of("sound"));
         assertThat(two.stored().lastFailure().orElseThrow().error()).startsWith("cannot read the records: ");
-        assertThat(two.runs).allMatch(time -> time.toSeconds() < 3);
+        assertThat(two.runs).isNotEmpty().allMatch(time -> time.toSeconds() < 3);
         assertThat(two.status().lag()).isEqualTo(1);
         assertThat(two.letters()).isEmpty();
     }

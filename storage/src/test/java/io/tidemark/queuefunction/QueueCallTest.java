@@ -173,7 +173,7 @@ final class QueueCallTest {
         assertThat(env.status().lag()).isEqualTo(7);
         env.seconds(20);
         assertThat(handled).containsExactlyInAnyOrder(FunctionEnvironment.jobs(12));
-        assertThat(env.calls).allMatch(call -> call.deliveryCount() == 1);
+        assertThat(env.calls).isNotEmpty().allMatch(call -> call.deliveryCount() == 1);
     }
 
     @Test

@@ -69,7 +69,9 @@ final class RedriveTest {
         assertThat(env.calls).allSatisfy(call -> {
             assertThat(call.records().stream().map(DeliveredRecord::source).distinct())
                     .hasSize(1);
-            assertThat(call.records()).allMatch(each -> each.record().headers().isEmpty());
+            assertThat(call.records())
+                    .isNotEmpty()
+                    .allMatch(each -> each.record().headers().isEmpty());
         });
         assertThat(env.stored().redriveLag()).isZero();
     }
@@ -175,7 +177,7 @@ final class RedriveTest {
         assertThat(env.calls)
                 .extracting(call -> call.records().get(0).record().timestampMs())
                 .containsExactly(writtenMs, writtenMs);
-        assertThat(env.letters()).allMatch(letter -> letter.timestampMs() >= writtenMs + 180_000);
+        assertThat(env.letters()).isNotEmpty().allMatch(letter -> letter.timestampMs() >= writtenMs + 180_000);
     }
 
     @Test

@@ -82,6 +82,7 @@ final class CpuLimitedRequestsTest {
 
         assertThat(histogram.isExact()).isFalse();
         assertThat(histogram.buckets())
+                .isNotEmpty()
                 .allSatisfy(bucket -> assertThat(50L).isBetween(bucket.atLeast(), bucket.atMost()));
     }
 

@@ -148,6 +148,7 @@ final class AgeTest {
         Map<String, Double> old = live(SeededTestRunner.size(90, 730) - YOUNG_DAYS);
 
         assertThat(old)
+                .isNotEmpty()
                 .allSatisfy((name, count) ->
                         assertThat(count).as(name).isLessThanOrEqualTo(2 * young.getOrDefault(name, 0.0) + 2));
         assertThat(received).isEqualTo(round);

@@ -372,7 +372,7 @@ final class OrphanObjectSweepTest {
         List<String> all =
                 IntStream.range(0, 2_000).mapToObj(i -> env.garbage(DAY)).toList();
         assertThat(all.stream().map(key -> key.substring(5, 7)).distinct()).contains("00", "ff");
-        assertThat(all).allMatch(key -> ObjectId.ofKey(key).isPresent());
+        assertThat(all).isNotEmpty().allMatch(key -> ObjectId.ofKey(key).isPresent());
         env.noteOrphans();
 
         assertThat(env.swept().objectsDeleted()).isEqualTo(2_000);

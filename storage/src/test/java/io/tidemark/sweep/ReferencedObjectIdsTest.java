@@ -21,7 +21,7 @@ final class ReferencedObjectIdsTest {
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
 
-        assertThat(marked).allMatch(marks::contains);
+        assertThat(marked).isNotEmpty().allMatch(marks::contains);
         assertThat(ids(5_000)).noneMatch(marks::contains);
         assertThat(marks.toPrefix()).isEqualTo(ObjectId.PREFIX_COUNT);
     }
@@ -45,7 +45,7 @@ final class ReferencedObjectIdsTest {
         marked.forEach(marks::add);
 
         assertThat(marks.toPrefix()).isBetween(1, ObjectId.PREFIX_COUNT / 4);
-        assertThat(marked).allMatch(id -> marks.covers(id) == (id.prefixNumber() < marks.toPrefix()));
+        assertThat(marked).isNotEmpty().allMatch(id -> marks.covers(id) == (id.prefixNumber() < marks.toPrefix()));
         assertThat(marked.stream().filter(marks::covers)).isNotEmpty().allMatch(marks::contains);
     }
 

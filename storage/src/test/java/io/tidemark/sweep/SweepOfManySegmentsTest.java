@@ -82,8 +82,8 @@ final class SweepOfManySegmentsTest {
         }
 
         assertThat(run(() -> false).orElseThrow().finished()).isTrue();
-        assertThat(orphans).noneMatch(env::exists);
-        assertThat(live).allMatch(env::exists);
+        assertThat(orphans).isNotEmpty().noneMatch(env::exists);
+        assertThat(live).isNotEmpty().allMatch(env::exists);
     }
 
     @Test
@@ -97,7 +97,7 @@ final class SweepOfManySegmentsTest {
 
         assertThat(others).hasSizeGreaterThan(4).allMatch(Optional::isEmpty);
         assertThat(itemsRead).isLessThan(SEGMENTS * 5 / 4);
-        assertThat(orphans).noneMatch(env::exists);
+        assertThat(orphans).isNotEmpty().noneMatch(env::exists);
     }
 
     @Test

@@ -220,8 +220,10 @@ class LocalServerIT {
     @Nightly
     void serverPrintsUsageForHelpOrUnknownOption() throws Exception {
         try (ServerProcess help = ServerProcess.start("--help")) {
-            for (String expected :
-                    CommandResult.of("local", "--help").out().lines().toList()) {
+            List<String> usage =
+                    CommandResult.of("local", "--help").out().lines().toList();
+            assertThat(usage).isNotEmpty();
+            for (String expected : usage) {
                 assertThat(help.line()).contains(expected);
             }
             assertThat(help.line()).isEmpty();

@@ -166,7 +166,10 @@ class FilterShortcutTest {
         EventFilter.RecordTest quick = compile(pattern, DecimalMark.UNNAMED, /* takesShortcut= */ true);
         EventFilter.RecordTest parsing = compile(pattern, DecimalMark.UNNAMED, /* takesShortcut= */ false);
 
-        assertThat(records).as(pattern).allMatch(record -> quick.test(record).equals(parsing.test(record)));
+        assertThat(records)
+                .as(pattern)
+                .isNotEmpty()
+                .allMatch(record -> quick.test(record).equals(parsing.test(record)));
     }
 
     private static EventFilter.RecordTest compile(String pattern, DecimalMark mark, boolean takesShortcut) {

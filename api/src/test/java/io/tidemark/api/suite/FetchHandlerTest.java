@@ -276,6 +276,7 @@ abstract class FetchHandlerTest {
     private void produce(String records) {
         HttpAnswer produced = api.post(TOPICS + "/orders/records", records);
         assertThat(produced.values())
+                .isNotEmpty()
                 .allMatch(report -> report.path("error_code").intValue() == 200);
     }
 

@@ -35,6 +35,7 @@ abstract class IdempotencyKeyHeaderTest {
         long stored = recordCount();
 
         assertThat(first)
+                .isNotEmpty()
                 .allSatisfy(report ->
                         assertThat(report.path("error_code").intValue()).isEqualTo(200));
         assertThat(first).noneMatch(report -> report.has("repeated"));

@@ -274,6 +274,7 @@ abstract class SchemaRecordsTest {
 
         String body = "{'value':{'schema_id':1,'data':{'id':2}}}{'value':{'type':'STRING','data':'a'}}";
         assertThat(api.postAsTyped(RECORDS, "application/json", quoted(body)).values())
+                .isNotEmpty()
                 .allMatch(report -> report.path("error_code").intValue() == 200);
         append(
                 Optional.of(Bytes.wrap(
@@ -375,7 +376,9 @@ abstract class SchemaRecordsTest {
         for (String path : List.of(FETCH, RECORDS)) {
             JsonNode page = api.get(path).json();
             assertThat(page.path("data").size()).isBetween(1, 12);
-            assertThat(page.path("data").findValuesAsText("error")).allMatch(error -> error.contains("ends too early"));
+            assertThat(page.path("data").findValuesAsText("error"))
+                    .isNotEmpty()
+                    .allMatch(error -> error.contains("ends too early"));
             assertThat(page.has("next_page_token")
                             || page.path("next_offset").intValue()
                                     == page.path("data").size())

@@ -252,6 +252,7 @@ abstract class TimeRangeRoutesTest {
 
     private void produce(String records) {
         assertThat(api.post(TOPIC + "/records", records).values())
+                .isNotEmpty()
                 .allSatisfy(report -> assertThat(report.path("error_code").intValue())
                         .as("%s", report)
                         .isEqualTo(200));

@@ -46,7 +46,7 @@ abstract class TypedInputTest {
         List<JsonNode> reports = api.postAsTyped(RECORDS, type, body).values();
 
         assertThat(reports).extracting(report -> report.path("offset").asText()).containsExactly("0", "1");
-        assertThat(reports).noneMatch(report -> report.has("warning"));
+        assertThat(reports).isNotEmpty().noneMatch(report -> report.has("warning"));
     }
 
     @Test

@@ -143,7 +143,7 @@ class KindsOfFilesTest {
         assertThatThrownBy(() -> load(name, content)).hasMessageContainingAll("line " + line, "--skip-bad");
         assertThat(loaded.times())
                 .containsExactly(Instant.parse("2024-03-09T00:00:00Z"), Instant.parse("2024-03-10T00:00:00Z"));
-        assertThat(loaded.values()).noneMatch(value -> value.contains("of b"));
+        assertThat(loaded.values()).isNotEmpty().noneMatch(value -> value.contains("of b"));
         assertThat(loaded.summary().badRows())
                 .satisfiesExactly(
                         count -> assertThat(count).isEqualTo("skipped bad rows: 1"),

@@ -58,8 +58,10 @@ class TimesInContextTest {
     void repeatedHourNeedsDstIfTheOrderDoesNotDecide(String local) {
         assertThatThrownBy(() -> load("a.log", night(local))).hasMessageContaining("--dst");
         assertThat(load("a.log", night(local), "--dst=earlier").times())
+                .isNotEmpty()
                 .noneMatch(time -> time.toString().startsWith("2024-10-27T01"));
         assertThat(load("a.log", night(local), "--dst=later").times())
+                .isNotEmpty()
                 .noneMatch(time -> time.toString().startsWith("2024-10-27T00"));
     }
 

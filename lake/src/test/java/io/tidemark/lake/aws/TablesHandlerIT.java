@@ -133,7 +133,7 @@ final class TablesHandlerIT {
                 .containsExactly("TableRows");
         assertThat(line.path("TableRows").intValue()).isEqualTo(2);
 
-        assertThat(callsOfRun()).allMatch(call -> call.action().matches(".*:(Get|BatchGet|Query|List).*"));
+        assertThat(callsOfRun()).isNotEmpty().allMatch(call -> call.action().matches(".*:(Get|BatchGet|Query|List).*"));
         assertThat(metrics).isEmpty();
     }
 

@@ -129,7 +129,7 @@ final class RegistrySimulationTest {
                                         .toList());
                     case PERMANENT_DELETE -> {
                         assertThat(added).isEmpty();
-                        assertThat(gone).allMatch(SubjectVersion::deleted);
+                        assertThat(gone).isNotEmpty().allMatch(SubjectVersion::deleted);
                     }
                 }
                 operation.changed().addAll(operation.kind() == Kind.REGISTER ? added : gone);

@@ -423,7 +423,7 @@ class CheckCommandIT {
 
             command.toHandle().destroy();
 
-            assertThat(out.lines()).noneMatch(line -> line.contains("\"failed\""));
+            assertThat(out.lines()).isNotEmpty().noneMatch(line -> line.contains("\"failed\""));
             command.waitFor();
         }
         assertNothingIsLeft();

@@ -263,6 +263,7 @@ final class LoadExportIT {
                                 "/topics/" + source.topic() + "/records",
                                 records.replaceAll("(^|(?<=}))\\{", "{'timestamp':" + ++timeMs + ","))
                         .lines())
+                .isNotEmpty()
                 .allMatch(line -> line.contains("\"error_code\":200"));
     }
 

@@ -138,7 +138,7 @@ class HttpMemoryIT {
                 sockets.stream().filter(HttpMemoryIT::hasAnswer).findFirst().orElseThrow();
         assertThat(new String(rejected.getInputStream().readNBytes(12), StandardCharsets.UTF_8))
                 .isEqualTo("HTTP/1.1 503");
-        assertThat(capacity.budgets()).allMatch(budget -> budget.usedBytes() <= budget.limitBytes());
+        assertThat(capacity.budgets()).isNotEmpty().allMatch(budget -> budget.usedBytes() <= budget.limitBytes());
         assertThat(server.send("POST", TOPIC + "/records", JSON, "{}").status()).isEqualTo(200);
     }
 

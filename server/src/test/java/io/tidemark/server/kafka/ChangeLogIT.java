@@ -207,7 +207,7 @@ final class ChangeLogIT {
     private List<String> linesOf(String user) {
         String who = " user=" + user + " address=127.0.0.1";
         List<String> lines = log.take();
-        assertThat(lines).allMatch(line -> line.contains(who));
+        assertThat(lines).isNotEmpty().allMatch(line -> line.contains(who));
         return lines.stream().map(line -> line.replace(who, "")).toList();
     }
 }

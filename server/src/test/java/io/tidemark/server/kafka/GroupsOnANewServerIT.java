@@ -161,6 +161,7 @@ final class GroupsOnANewServerIT {
                             .partitionsToOffsetInfo("workers")
                             .get())
                     .containsOnlyKeys(FIRST, added)
+                    .isNotEmpty()
                     .allSatisfy(
                             (partition, offsets) -> assertThat(offsets.lag()).contains(0L));
         }
@@ -180,7 +181,7 @@ final class GroupsOnANewServerIT {
             worker.poll(Duration.ofMillis(50)).forEach(record -> values.add(record.value()));
             return !values.isEmpty();
         });
-        assertThat(worker.commitSync().values()).allMatch(Optional::isEmpty);
+        assertThat(worker.commitSync().values()).isNotEmpty().allMatch(Optional::isEmpty);
         return values;
     }
 

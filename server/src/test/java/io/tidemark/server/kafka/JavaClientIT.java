@@ -148,6 +148,7 @@ final class JavaClientIT {
                 Optional.empty(),
                 Optional.empty());
         assertThat(server.process().produceRecords(request))
+                .isNotEmpty()
                 .allMatch(answer -> answer instanceof ResultOrError.Success);
     }
 

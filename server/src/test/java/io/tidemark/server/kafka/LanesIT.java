@@ -42,6 +42,7 @@ final class LanesIT {
             }
             producer.commitTransaction();
 
+            assertThat(producer.partitionsFor("orders")).isNotEmpty();
             for (PartitionInfo partition : producer.partitionsFor("orders")) {
                 assertThat(partition.leader().host())
                         .isEqualTo(
@@ -49,6 +50,7 @@ final class LanesIT {
                 assertThat(partition.replicas()).containsExactly(partition.leader(), partition.leader());
             }
             assertThat(plain.partitionsFor("orders"))
+                    .isNotEmpty()
                     .allMatch(partition -> partition.leader().id() == 1);
             assertThat(plain.send(new ProducerRecord<>("orders", 2, "k", "v"))
                             .get()

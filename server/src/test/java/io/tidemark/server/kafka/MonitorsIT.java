@@ -227,7 +227,9 @@ final class MonitorsIT {
                 AbstractResponse response = client.call(RawClient.request(request));
 
                 assertThat(response.errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 1);
-                assertThat(calls.calls()).noneMatch(call -> call.key().startsWith("T topic-"));
+                assertThat(calls.calls())
+                        .isNotEmpty()
+                        .noneMatch(call -> call.key().startsWith("T topic-"));
             }
         }
     }

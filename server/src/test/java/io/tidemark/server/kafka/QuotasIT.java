@@ -260,6 +260,7 @@ final class QuotasIT {
         }
         assertThat(http.get("topics/unsorted/histogram?buckets=1").statusCode()).isEqualTo(200);
         assertThat(admin.get("/metrics").body().lines())
+                .isNotEmpty()
                 .noneMatch(line -> line.contains("topic=\"unsorted\"") && line.contains("user=\"pair\""));
         ConditionWaiter.until(
                 () -> admin.get("/metrics").body(),

@@ -279,7 +279,7 @@ class WebPageIT {
 
         open("/#/topics/large?from=2026-07-01T00:00:00Z&to=2026-07-02T00:00:00Z");
 
-        assertThat(barCounts()).allMatch(bar -> bar.matches("\\d+ to \\d+ records"));
+        assertThat(barCounts()).isNotEmpty().allMatch(bar -> bar.matches("\\d+ to \\d+ records"));
         assertThat(browser.run("getComputedStyle(document.querySelector('.bars .possible')).backgroundImage")
                         .textValue())
                 .startsWith("repeating-linear-gradient");

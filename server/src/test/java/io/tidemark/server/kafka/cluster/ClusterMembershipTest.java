@@ -399,6 +399,7 @@ final class ClusterMembershipTest {
         time.advance(ofSeconds(5));
 
         assertThat(servers)
+                .isNotEmpty()
                 .allSatisfy(server -> assertThat(server.replicas())
                         .isEqualTo(servers.get(0).replicas())
                         .containsOnly(

@@ -36,7 +36,11 @@ final class LanesTest {
 
         assertThat(lanes).hasSize(32).startsWith(server);
         assertThat(lanes).extracting(Broker::id).doesNotHaveDuplicates();
-        assertThat(lanes).extracting(Broker::host).doesNotHaveDuplicates().allMatch(server.host()::equalsIgnoreCase);
+        assertThat(lanes)
+                .extracting(Broker::host)
+                .doesNotHaveDuplicates()
+                .isNotEmpty()
+                .allMatch(server.host()::equalsIgnoreCase);
         assertThat(lanes).extracting(Broker::rack).containsOnly(server.rack());
         assertThat(new Lanes(32).id(server, 35)).isEqualTo(lanes.get(3).id());
     }

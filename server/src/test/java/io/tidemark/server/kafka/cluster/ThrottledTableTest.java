@@ -72,7 +72,7 @@ final class ThrottledTableTest {
         assertThat(highestStretch).isGreaterThan(1.5);
         calls.heal();
         time.advance(Duration.ofSeconds(40));
-        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
+        assertThat(answers).isNotEmpty().allSatisfy(answer -> assertThat(answer).isCompleted());
         for (int partition = 0; partition < PARTITIONS; partition++) {
             assertThat(TopicEnvironment.readFrom(tidemark, partition, 0)).hasSize(sequence);
         }

@@ -91,6 +91,7 @@ class PackedObjectsCrashTest {
                     .forEach(left::apply);
             assertContains(left, acknowledged);
         }
+        assertThat(acknowledged).isEqualTo(CALLS);
     }
 
     private List<ObjectDiskEvent> record() throws IOException {

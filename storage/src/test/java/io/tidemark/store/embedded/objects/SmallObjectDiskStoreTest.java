@@ -80,7 +80,7 @@ class SmallObjectDiskStoreTest {
             }
             return count;
         });
-        assertThat(reads).allMatch(count -> count > 0);
+        assertThat(reads).isNotEmpty().allMatch(count -> count > 0);
         assertThat(directory.resolve("1")).doesNotExist();
     }
 
