@@ -86,6 +86,8 @@
     <version.palantir-java-format>2.103.0</version.palantir-java-format>
     <version.parquet>1.17.1</version.parquet>
     <version.picocli>4.7.7</version.picocli>
+    <version.pitest>1.30.2</version.pitest>
+    <version.pitest-junit5>1.2.3</version.pitest-junit5>
     <version.powertools>2.9.0</version.powertools>
     <version.prometheus>1.10.0</version.prometheus>
     <version.quarkus>3.33.2</version.quarkus>

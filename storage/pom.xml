@@ -192,4 +192,61 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Changes the code that deletes or replaces data, and reports each change that no test notices. See system-tests/README.md. -->
+      <id>mutation</id>
+      <properties>
+        <excludedGroups>endpoint</excludedGroups>
+        <targetClasses>io.tidemark.sweep.*,io.tidemark.copy.*,io.tidemark.compaction.*,io.tidemark.maintenance.Join*</targetClasses>
+        <targetTests>io.tidemark.sweep.*Test,io.tidemark.copy.*Test,io.tidemark.compaction.*Test,io.tidemark.maintenance.*Test</targetTests>
+        <threads>2</threads>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${version.pitest}</version>
+            <configuration>
+              <jvmArgs>
+                <jvmArg>-Xmx2g</jvmArg>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+                <jvmArg>${test.jit}</jvmArg>
+                <jvmArg>-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</jvmArg>
+              </jvmArgs>
+              <mutators>
+                <mutator>DEFAULTS</mutator>
+                <mutator>REMOVE_CONDITIONALS</mutator>
+              </mutators>
+              <outputFormats>
+                <outputFormat>HTML</outputFormat>
+                <outputFormat>CSV</outputFormat>
+              </outputFormats>
+              <!-- PIT cannot resolve the late properties in the arguments of Surefire. -->
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <!-- On a busy machine, a shorter limit would count a slow test as one that has noticed the change. -->
+              <timeoutConstant>20000</timeoutConstant>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${version.pitest-junit5}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <phase>process-test-classes</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
