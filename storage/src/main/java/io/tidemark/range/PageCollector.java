@@ -56,7 +56,7 @@ final class PageCollector {
             if (next.isFinished()) {
                 waiting.remove();
             } else if (next.peek().isEmpty() && next.damage().isPresent()) {
-                waiting.remove();
+                waiting.remove().keepTurn();
                 damage = damage.or(next::damage);
             } else if (next.peek().isEmpty()) {
                 if (hasAdvanced && budget.isSpent(query)) {

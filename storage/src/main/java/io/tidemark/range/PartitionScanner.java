@@ -171,6 +171,11 @@ final class PartitionScanner {
         return damage;
     }
 
+    /** Puts the cursor ahead of all others. So each later page meets the damage before it can fill the caller's limit. */
+    void keepTurn() {
+        timeMs = unread.isBackward() ? Long.MAX_VALUE : SegmentOrPage.NO_TIMESTAMP;
+    }
+
     /** Returns the next match, or empty if {@link #step} must find it first. */
     Optional<Match> peek() {
         return Optional.ofNullable(found.peek());
