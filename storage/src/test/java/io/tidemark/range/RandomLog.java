@@ -62,7 +62,7 @@ public final class RandomLog extends TestEnvironment {
     }
 
     /** A record that a reader gets. */
-    record Row(int partition, StoredRecord record) {
+    public record Row(int partition, StoredRecord record) {
         static Row of(RangeRecord found) {
             return new Row(found.partition(), found.record());
         }
@@ -113,6 +113,10 @@ public final class RandomLog extends TestEnvironment {
         }
     }
 
+    public boolean isCompacted() {
+        return isCompacted;
+    }
+
     public void startCompacting() {
         isCompacted = true;
         COMPACTED.forEach((name, setting) ->
@@ -120,7 +124,7 @@ public final class RandomLog extends TestEnvironment {
     }
 
     /** Does nothing if maintenance would end a transaction or compact. */
-    void mergeWithoutChangingRecords() {
+    public void mergeWithoutChangingRecords() {
         if (sequences.isEmpty() && !isCompacted) {
             maintain();
         }
@@ -184,7 +188,7 @@ public final class RandomLog extends TestEnvironment {
     }
 
     /** Fetches all records, as a consumer does, one partition after the other. */
-    List<Row> scan(IsolationLevel isolation) {
+    public List<Row> scan(IsolationLevel isolation) {
         List<Row> rows = new ArrayList<>();
         for (int number = 0; number < topic.partitionCount(); number++) {
             int partition = number;

@@ -39,6 +39,12 @@ public final class ApiClient {
     private static final Duration ATTEMPT_TIME = Duration.ofSeconds(60);
     private static final Patience PATIENCE = new Patience(8, 1, ATTEMPT_TIME, Duration.ofMillis(200), false);
     private static final Duration MAX_TIME = ATTEMPT_TIME.multipliedBy(PATIENCE.attempts());
+    private static final Patience FOR_AN_OUTAGE =
+            new Patience(Integer.MAX_VALUE, 1, ATTEMPT_TIME, PATIENCE.firstPause(), /* repeatsCrashes= */ true);
+
+    /** A minute of errors, a pause, and the time of a page. */
+    private static final Duration OUTAGE_TIME = Duration.ofSeconds(75);
+
     private static final int OVER_QUOTA = 42901;
     private static final AtomicBoolean HAS_IGNORED_PROXY = new AtomicBoolean();
 
@@ -47,8 +53,9 @@ public final class ApiClient {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    private final AtomicBoolean hasWaitedForQuota = new AtomicBoolean();
+    private final AtomicBoolean hasWaitedForQuota;
     private final Retrier retrier;
+    private final Duration maxTime;
     private final ServerTrust trust;
     private final URI base;
     private final Login login;
@@ -71,6 +78,8 @@ public final class ApiClient {
     /** For a cluster, asks for its id, unless the URL ends with it. */
     ApiClient(URI base, Login login, ServerTrust trust, Peer peer, Map<String, String> environment) {
         this.environment = environment;
+        this.hasWaitedForQuota = new AtomicBoolean();
+        this.maxTime = MAX_TIME;
         this.retrier = new Retrier(
                 new HttpTransport(trust.context(), proxy(base, environment)), login.credentials(), PATIENCE);
         this.trust = trust;
@@ -83,6 +92,29 @@ public final class ApiClient {
         } else {
             this.prefix = root;
         }
+    }
+
+    private ApiClient(ApiClient other, Retrier retrier, Duration maxTime) {
+        this.environment = other.environment;
+        this.hasWaitedForQuota = other.hasWaitedForQuota;
+        this.maxTime = maxTime;
+        this.retrier = retrier;
+        this.trust = other.trust;
+        this.base = other.base;
+        this.login = other.login;
+        this.peer = other.peer;
+        this.root = other.root;
+        this.prefix = other.prefix;
+    }
+
+    /** Returns a client for a command that has had its first answer. It waits out a minute of temporary errors. */
+    public ApiClient patient() {
+        return new ApiClient(this, retrier.with(FOR_AN_OUTAGE), OUTAGE_TIME);
+    }
+
+    /** Returns a client that throws {@link ApiOutage} at the first temporary error. */
+    public ApiClient withoutRetries() {
+        return new ApiClient(this, retrier.once(), MAX_TIME);
     }
 
     private static Optional<URI> proxy(URI base, Map<String, String> environment) {
@@ -211,7 +243,7 @@ public final class ApiClient {
     }
 
     private byte[] send(String prefix, ApiCall call) {
-        Outcome outcome = retrier.send(request(prefix, call), MAX_TIME, this::isOverQuota);
+        Outcome outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
         // A quota can ask for more time or attempts than an outage gets. The attempt has had no effect.
         while (outcome.answer().filter(this::isOverQuota).isPresent()) {
             Answer refused = outcome.answer().orElseThrow();
@@ -220,7 +252,7 @@ public final class ApiClient {
                         + Terminal.safe(errorIn(refused.body()).path("message").asText()));
             }
             LockSupport.parkNanos(refused.retryAfter().toNanos());
-            outcome = retrier.send(request(prefix, call), MAX_TIME, this::isOverQuota);
+            outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
         }
         Answer answer = answerOf(outcome);
         if (answer.isSuccess()) {

@@ -12,6 +12,7 @@ public final class Progress implements AutoCloseable {
     private final PrintWriter err;
     private final boolean isVisible = Terminal.showsErrors();
     private boolean isShown;
+    private boolean wasCleared;
     private long shownAtNanos = System.nanoTime();
 
     public Progress(PrintWriter err) {
@@ -20,7 +21,7 @@ public final class Progress implements AutoCloseable {
 
     /** Shows the text, unless the line has just changed. */
     public void show(Supplier<String> text) {
-        if (isVisible && System.nanoTime() - shownAtNanos > PAUSE.toNanos()) {
+        if (isVisible && (wasCleared || System.nanoTime() - shownAtNanos > PAUSE.toNanos())) {
             shownAtNanos = System.nanoTime();
             print(Terminal.safe(text.get()));
         }
@@ -42,5 +43,6 @@ public final class Progress implements AutoCloseable {
         err.print(CLEAR_LINE + line);
         err.flush();
         isShown = !line.isEmpty();
+        wasCleared = !isShown;
     }
 }

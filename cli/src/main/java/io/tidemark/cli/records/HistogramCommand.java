@@ -10,6 +10,7 @@ import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.client.split.SplitRead;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -70,6 +71,9 @@ public final class HistogramCommand implements Runnable {
     boolean exact;
 
     @Mixin
+    ParallelOption parallel;
+
+    @Mixin
     Listing listing;
 
     @Mixin
@@ -95,6 +99,7 @@ public final class HistogramCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--by decides the number of bars, so it cannot have --buckets");
         }
+        parallel.check();
         filter.warnOfMistakes();
         conditions.warnOfMistakes();
         List<JsonNode> rows = new ArrayList<>();
@@ -177,11 +182,13 @@ public final class HistogramCommand implements Runnable {
                         "zone",
                         times.zone().getId()))
                 .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
+        String path = range.source.path() + "/histogram";
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             while (true) {
+                ApiClient client = query.containsKey("page_token") ? api.patient() : api;
                 JsonNode histogram = conditions.call(selected -> {
                     query.putAll(selected);
-                    return api.json(ApiCall.get(range.source.path() + "/histogram", query));
+                    return client.json(ApiCall.get(path, query));
                 });
                 heldBack.add(histogram);
                 if (!histogram.has("next_page_token") || (!isSearch() && !exact)) {
@@ -191,16 +198,28 @@ public final class HistogramCommand implements Runnable {
                     KeyIndexHint.afterLongScan(api, range.source, conditions)
                             .ifPresent(spec.commandLine().getErr()::println);
                 }
+                if (SplitRead.isWorthIt(histogram, 0, Long.MAX_VALUE, parallel.requests)) {
+                    SplitProgress bytes =
+                            new SplitProgress(progress, spec.commandLine().getErr());
+                    return new HistogramSplits(api.withoutRetries(), path, query)
+                            .count(
+                                    histogram,
+                                    parallel.requests,
+                                    (sum, now) -> progress.show(() -> "counting: " + (total(histogram) + total(sum))
+                                            + " records" + bytes.describe(now.get())));
+                }
                 query.put("page_token", histogram.path("next_page_token").asText());
-                progress.show(() -> "counting: "
-                        + histogram
-                                .path("data")
-                                .valueStream()
-                                .mapToLong(row -> row.path("at_least").asLong())
-                                .sum()
-                        + " records");
+                progress.show(() -> "counting: " + total(histogram) + " records");
             }
         }
+    }
+
+    private static long total(JsonNode histogram) {
+        return histogram
+                .path("data")
+                .valueStream()
+                .mapToLong(row -> row.path("at_least").asLong())
+                .sum();
     }
 
     private static JsonNode bar(JsonNode bucket, long largest, String label) {

@@ -41,6 +41,11 @@ final class PartitionTail {
 
     /** Returns the selected partitions, or all. Each begins at its end. */
     static List<PartitionTail> of(ApiClient api, SourceOptions source, TextFilter filter) {
+        return of(api, api, source, filter);
+    }
+
+    /** @param forRecords sends the requests after the first ones */
+    static List<PartitionTail> of(ApiClient api, ApiClient forRecords, SourceOptions source, TextFilter filter) {
         String path = source.path() + "/partitions";
         List<JsonNode> statuses = source.partitions.isEmpty()
                 ? api.list(path)
@@ -49,7 +54,7 @@ final class PartitionTail {
                         .map(number -> api.json(ApiCall.get(path + "/" + number)))
                         .toList();
         return statuses.stream()
-                .map(status -> new PartitionTail(api, source, status, filter))
+                .map(status -> new PartitionTail(forRecords, source, status, filter))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.cli.records;
 
 import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.client.split.PlacedRecord;
 import io.tidemark.record.Bytes;
 import java.util.Base64;
 import java.util.List;
@@ -20,7 +21,8 @@ record ReadRecord(
         String headers,
         Payload key,
         Payload value,
-        List<String> flags) {
+        List<String> flags)
+        implements PlacedRecord {
     /**
      * What the API has made of a key or value with a schema.
      *

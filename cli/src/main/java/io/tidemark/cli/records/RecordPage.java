@@ -27,8 +27,9 @@ import java.util.StringJoiner;
  * An answer of the API with records.
  *
  * @param fields the other fields of the answer
+ * @param length of the answer in bytes
  */
-record RecordPage(List<ReadRecord> records, JsonNode fields) {
+record RecordPage(List<ReadRecord> records, JsonNode fields, int length) {
     /** With these formats, keys and values arrive byte for byte. */
     static final Map<String, String> FORMATS = Map.of("key_format", "string", "value_format", "string");
 
@@ -53,7 +54,7 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
             }
             records.add(rawRecord(found));
         }
-        return new RecordPage(records, api.parse(page.get().progress().toByteArray()));
+        return new RecordPage(records, api.parse(page.get().progress().toByteArray()), answer.length);
     }
 
     private static ReadRecord rawRecord(RangeRecord found) {
@@ -87,7 +88,7 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
         } catch (IOException e) {
             throw new CommandFailure("The answer is not a list of records: " + e.getMessage());
         }
-        return new RecordPage(records, fields);
+        return new RecordPage(records, fields, json.length);
     }
 
     private static ReadRecord record(JsonParser parser, byte[] source) throws IOException {

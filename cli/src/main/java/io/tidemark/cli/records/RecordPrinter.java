@@ -113,6 +113,11 @@ final class RecordPrinter {
         return format == Format.VALUE && !isTerminal;
     }
 
+    /** Leaves out the first line of a CSV, because an earlier run has printed it. */
+    synchronized void continueOutput() {
+        hasHeader |= format == Format.CSV;
+    }
+
     synchronized void print(List<ReadRecord> records) {
         example = example.or(() -> records.stream().findFirst());
         if (!hasHeader && (format == Format.CSV || !records.isEmpty())) {

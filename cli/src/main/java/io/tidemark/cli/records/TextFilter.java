@@ -90,7 +90,7 @@ final class TextFilter {
                         || text.isIn(record.value().bytes())
                         || record.flags().contains("too_large"))
                 .toList();
-        return new RecordPage(matches, page.fields());
+        return new RecordPage(matches, page.fields(), page.length());
     }
 
     /** Releases up to 0.4.0 do not know the parameters, and a URL has no room for a very long text. */

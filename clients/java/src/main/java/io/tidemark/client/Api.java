@@ -49,6 +49,11 @@ final class Api {
         this.timeout = timeout;
     }
 
+    /** Returns an API that reports each temporary error at once. */
+    Api withoutRetries() {
+        return new Api(retrier.once(), URI.create(root + cluster()), loginAdvice, timeout);
+    }
+
     static String segment(String name) {
         if (List.of("", ".", "..").contains(name)) {
             throw new IllegalArgumentException('"' + name + "\" is not a valid name.");
@@ -89,6 +94,12 @@ final class Api {
 
     byte[] pollBinary(String path, JsonNode body, BooleanSupplier isAbandoned) {
         return poll(path, FOR_BINARY_ANSWER, body, 0, isAbandoned);
+    }
+
+    byte[] poll(String path, Map<String, String> headers, JsonNode body, BooleanSupplier isAbandoned) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.putAll(JSON_BODY);
+        return poll(path, all, body, 0, isAbandoned);
     }
 
     private byte[] poll(

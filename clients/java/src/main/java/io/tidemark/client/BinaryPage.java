@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -39,7 +40,7 @@ final class BinaryPage {
     }
 
     private Optional<Page> page() {
-        Page page = new Page(Json.parse(text(rest.getInt())), new ArrayList<>());
+        Page page = new Page(Json.parse(text(rest.getInt())), new ArrayList<>(), rest.capacity(), Map.of());
         while (rest.hasRemaining()) {
             page.records().add(record());
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.split.PlacedRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param others the fields that most records lack, such as headers and decoded values
  */
-record Fields(int partition, long offset, long timestampMs, Payload key, Payload value, JsonNode others) {
+record Fields(int partition, long offset, long timestampMs, Payload key, Payload value, JsonNode others)
+        implements PlacedRecord {
     static final ObjectNode NO_OTHERS = Json.object();
 
     /** A key or a value. */

@@ -7,10 +7,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** An answer to a read. {@code progress} has all its fields but the records. */
-record Page(JsonNode progress, List<Fields> records) {
+/**
+ * An answer to a read. {@code progress} has all its fields but the records.
+ *
+ * @param length of the answer in bytes
+ * @param passed only in a page that is merged from splits: the last offset that it has passed in some partitions
+ */
+record Page(JsonNode progress, List<Fields> records, int length, Map<Integer, Long> passed) {
     /** Returns empty if the answer is something else. */
     static Optional<Page> parse(byte[] answer) {
         ObjectNode progress = Json.object();
@@ -29,7 +35,7 @@ record Page(JsonNode progress, List<Fields> records) {
         } catch (IOException e) {
             return Optional.empty();
         }
-        return Optional.of(new Page(progress, records))
+        return Optional.of(new Page(progress, records, answer.length, Map.of()))
                 .filter(page -> progress.path("kind").asText().equals("KafkaRecordPage"));
     }
 

@@ -9,6 +9,7 @@ final class PageCursors {
     private final Cursor end;
     private final int[] partitions;
     private final long[] offsets;
+    private final Map<Integer, Long> passed;
 
     /** The last result. In the order of the page, each cursor takes one step from there. */
     private Map<Integer, Long> seen;
@@ -22,6 +23,8 @@ final class PageCursors {
         this.end = asked.after(page);
         this.partitions = page.records().stream().mapToInt(Fields::partition).toArray();
         this.offsets = page.records().stream().mapToLong(Fields::offset).toArray();
+        // A write on condition takes the partitions in the cursor of a read by key for those that have the key.
+        this.passed = before.query().has("key") || before.query().has("exact_key") ? Map.of() : page.passed();
         this.seen = new HashMap<>(asked.seen());
     }
 
@@ -32,10 +35,17 @@ final class PageCursors {
             seenCount = 0;
         }
         for (; seenCount < count; seenCount++) {
-            long last = seen.getOrDefault(partitions[seenCount], 0L);
-            long offset = offsets[seenCount];
-            seen.put(partitions[seenCount], start.isBackward() ? Math.min(last, offset) : Math.max(last, offset));
+            pass(seen, partitions[seenCount], offsets[seenCount]);
         }
-        return (count == offsets.length ? end : start).having(Map.copyOf(seen));
+        Map<Integer, Long> all = new HashMap<>(seen);
+        if (count == offsets.length) {
+            passed.forEach((partition, offset) -> pass(all, partition, offset));
+        }
+        return (count == offsets.length ? end : start).having(all);
+    }
+
+    private void pass(Map<Integer, Long> offsetsSeen, int partition, long offset) {
+        long last = offsetsSeen.getOrDefault(partition, 0L);
+        offsetsSeen.put(partition, start.isBackward() ? Math.min(last, offset) : Math.max(last, offset));
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.split.MergedPage;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +23,8 @@ final class Pages {
     private volatile boolean takesBinary = true;
 
     private volatile Optional<Ahead> ahead = Optional.empty();
+
+    private volatile Optional<MergedPages> merged = Optional.empty();
 
     private record Ahead(ObjectNode request, Thread thread, CompletableFuture<Optional<Page>> page) {}
 
@@ -63,6 +66,40 @@ final class Pages {
         return Optional.empty();
     }
 
+    /** Lets {@link #merge} read what this page has left. */
+    void split(ObjectNode request, Page first, Cursor start, int maxParallel) {
+        merged = Optional.of(new MergedPages(api, path, request, first, start, maxParallel, this::isClosed));
+    }
+
+    boolean isSplit() {
+        return merged.isPresent();
+    }
+
+    /** Works like {@link #fetch}. A follower that keeps trying goes back to the chain after an outage. */
+    Optional<Page> merge(ObjectNode request, long wanted) {
+        if (isEnded(Thread.currentThread())) {
+            return Optional.empty();
+        }
+        try {
+            MergedPage<Fields> page = merged.orElseThrow().next(wanted);
+            if (page.isLast()) {
+                endSplits();
+            }
+            return Optional.of(new Page(page.fields(), page.records(), 0, page.passed()));
+        } catch (TidemarkException e) {
+            endSplits();
+            if (e.isOutage() && (keepsTrying || isClosed())) {
+                return fetch(request, false);
+            }
+            throw e;
+        }
+    }
+
+    private void endSplits() {
+        merged.ifPresent(MergedPages::close);
+        merged = Optional.empty();
+    }
+
     /** If this fails, {@link #fetch} makes the request itself, and so reports the error. */
     void fetchAhead(ObjectNode request) {
         CompletableFuture<Optional<Page>> page = new CompletableFuture<>();
@@ -94,6 +131,7 @@ final class Pages {
     void close() {
         closed.countDown();
         ahead.ifPresent(asked -> asked.thread().interrupt());
+        merged.ifPresent(MergedPages::close);
     }
 
     boolean isClosed() {

@@ -22,6 +22,7 @@ public final class Query {
     private long limit = Long.MAX_VALUE;
     private Duration maxWait = Duration.ZERO;
     private boolean keepsTrying;
+    private int maxParallel = 1;
     private Consumer<RecordsLostException> onLost = lost -> {
         throw lost;
     };
@@ -146,6 +147,21 @@ public final class Query {
         return with(copy -> copy.keepsTrying = true);
     }
 
+    /**
+     * Reads a large range with up to this many requests at once, and never with more than the API allows. The records and
+     * the cursors are those of a read without it. Only a search can mix partitions that are not sorted by time in another way.
+     */
+    public Query parallel(int maxRequests) {
+        if (maxRequests < 1) {
+            throw new IllegalArgumentException("The number of parallel requests must be 1 or more.");
+        }
+        return with(copy -> copy.maxParallel = maxRequests);
+    }
+
+    int maxParallel() {
+        return maxParallel;
+    }
+
     boolean keepsTrying() {
         return keepsTrying;
     }
@@ -230,6 +246,7 @@ public final class Query {
         copy.limit = limit;
         copy.maxWait = maxWait;
         copy.keepsTrying = keepsTrying;
+        copy.maxParallel = maxParallel;
         copy.onLost = onLost;
         change.accept(copy);
         return copy;

@@ -2,6 +2,7 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.split.SplitRead;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
@@ -146,9 +147,21 @@ final class Reader implements Iterator<TopicRecord> {
             }
         }
         knowsTheEnd |= start.isCaughtUp();
-        Optional<Page> fetched = pages.fetch(request(start, left), start.token().isPresent() && !start.isLatest());
+        ObjectNode request = request(start, left);
+        page.map(Current::page)
+                .filter(last -> splitsAfter(last, left))
+                .ifPresent(last -> pages.split(request, last, start, query.maxParallel()));
+        Optional<Page> fetched = pages.isSplit()
+                ? pages.merge(request, left)
+                : pages.fetch(request, start.token().isPresent() && !start.isLatest());
         fetched.ifPresent(next -> begin(start, next));
         return fetched.isPresent();
+    }
+
+    private boolean splitsAfter(Page last, long wanted) {
+        return !pages.isSplit()
+                && SplitRead.isWorthIt(
+                        last.progress(), skipped > 0 ? 0 : last.records().size(), wanted, query.maxParallel());
     }
 
     /** The cursor moves into a page only when the program knows what was lost before it. */
@@ -177,7 +190,7 @@ final class Reader implements Iterator<TopicRecord> {
         int size = fetched.records().size();
         pagesWithRecords += size > 0 && !(follows && start.token().isEmpty()) ? 1 : 0;
         boolean hasMore = fetched.nextToken().isPresent() && !fetched.isCaughtUp() && left > size;
-        if (pagesWithRecords > 1 && size > 0 && hasMore) {
+        if (pagesWithRecords > 1 && size > 0 && hasMore && !pages.isSplit() && !splitsAfter(fetched, Long.MAX_VALUE)) {
             pages.fetchAhead(request(start.at(fetched.nextToken(), false), left - size));
         }
     }

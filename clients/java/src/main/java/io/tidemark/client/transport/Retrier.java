@@ -75,6 +75,18 @@ public final class Retrier {
         this.patience = patience;
     }
 
+    /** Returns a retrier with the same connections, for a URL that is known to answer. */
+    public Retrier with(Patience other) {
+        Retrier copy = new Retrier(http, credentials, other);
+        copy.hasAnswered = true;
+        return copy;
+    }
+
+    /** Returns a retrier that leaves all repetitions to its caller. */
+    public Retrier once() {
+        return with(new Patience(1, 1, patience.attemptTime(), patience.firstPause(), /* repeatsCrashes= */ true));
+    }
+
     public boolean hasAnswered() {
         return hasAnswered;
     }

@@ -1,0 +1,35 @@
+package io.tidemark.cli.records;
+
+import io.tidemark.cli.client.ApiOutage;
+import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.client.split.SplitApi.Trouble;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The option that limits how many splits a command reads at once. A command includes it as a mixin. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class ParallelOption {
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec;
+
+    @Option(
+            names = "--parallel",
+            paramLabel = "N",
+            description = "at most this many requests at once for a large range (default: as many as the API allows)")
+    int requests = Integer.MAX_VALUE;
+
+    void check() {
+        if (requests < 1) {
+            throw new ParameterException(spec.commandLine(), "--parallel must be 1 or more");
+        }
+    }
+
+    static Trouble troubleOf(RuntimeException failure) {
+        if (failure instanceof ApiOutage) {
+            return Trouble.TEMPORARY;
+        }
+        return failure instanceof ApiRefusal refusal ? Trouble.ofRefusal(refusal::is) : Trouble.FINAL;
+    }
+}

@@ -1,0 +1,192 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.CommandFailure;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * How far {@code read --cursor-file} has printed. The place is a page token, and the last offset of each partition that the
+ * read has passed behind that token.
+ *
+ * <p><b>What must hold.</b> The place moves only after the output is flushed, so a later run leaves no gap. It is saved at each
+ * end but a kill, also after Ctrl-C, so a later run repeats nothing.
+ */
+final class ReadPlace implements AutoCloseable {
+    private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** How long Ctrl-C waits for a page that is being printed. */
+    private static final long STOP_SECONDS = 5;
+
+    private final CursorFile file;
+    private final boolean isResumed;
+    private final Map<Integer, Long> seenBefore = new HashMap<>();
+    private final Thread onStop = new Thread(this::saveAtStop, "save-cursor");
+    private final Lock printing = new ReentrantLock(/* fair= */ true);
+
+    // guarded by printing
+    private final ObjectNode place;
+    private Optional<Long> savedAtNanos = Optional.empty();
+    private Optional<ObjectNode> written = Optional.empty();
+
+    /**
+     * @param typed the options that decide the records, by name. They must be those of the first run.
+     * @param range gives the parameters of the API for the typed times; only the first run asks it
+     */
+    ReadPlace(Path path, Map<String, String> typed, Supplier<Map<String, String>> range) {
+        this.file = new CursorFile(path);
+        try {
+            Optional<ObjectNode> saved = file.read();
+            saved.ifPresent(json -> requireSame(json.path("typed"), typed));
+            this.isResumed = saved.isPresent();
+            this.place = saved.orElseGet(() -> {
+                ObjectNode first = JsonNodeFactory.instance.objectNode().put("caught_up", true);
+                typed.forEach(first.putObject("typed")::put);
+                range.get().forEach(first.putObject("range")::put);
+                return first;
+            });
+            place.path("seen")
+                    .forEachEntry((partition, offset) -> seenBefore.put(Integer.valueOf(partition), offset.asLong()));
+        } catch (RuntimeException e) {
+            file.close();
+            throw e;
+        }
+        Runtime.getRuntime().addShutdownHook(onStop);
+    }
+
+    private void requireSame(JsonNode saved, Map<String, String> typed) {
+        typed.forEach((name, value) -> {
+            if (!saved.path(name).asText().equals(value)) {
+                throw new CommandFailure("The cursor file " + file.name() + " is for another " + name + ": "
+                        + (saved.path(name).asText().isEmpty()
+                                ? "none"
+                                : saved.path(name).asText())
+                        + ". Repeat the first command, or name another file.");
+            }
+        });
+    }
+
+    Path name() {
+        return file.name();
+    }
+
+    boolean isResumed() {
+        return isResumed;
+    }
+
+    boolean hasPrinted() {
+        return place.path("has_printed").asBoolean();
+    }
+
+    boolean isFinished() {
+        return place.path("finished").asBoolean();
+    }
+
+    /** Returns whether the page of the token looks at the present end. Others go on to an end of an earlier run. */
+    boolean isCaughtUp() {
+        return place.path("caught_up").asBoolean();
+    }
+
+    Optional<String> token() {
+        return Optional.ofNullable(place.path("token").textValue());
+    }
+
+    /** Returns the parameters of the API with the times of the first run. */
+    Map<String, String> range() {
+        Map<String, String> range = new LinkedHashMap<>();
+        place.path("range").forEachEntry((name, value) -> range.put(name, value.asText()));
+        return range;
+    }
+
+    /** Returns the last offset of each partition that an earlier run has passed. */
+    Map<Integer, Long> seenBefore() {
+        return seenBefore;
+    }
+
+    /**
+     * Prints records, and moves behind them.
+     *
+     * @param isWhole whether the records are all that the page has left
+     * @param passed offsets that the whole page has passed
+     */
+    void move(JsonNode page, List<ReadRecord> records, boolean isWhole, Map<Integer, Long> passed, Runnable print) {
+        printing.lock();
+        try {
+            if (savedAtNanos.isEmpty()) {
+                save();
+            }
+            print.run();
+            Map<Integer, Long> last = new HashMap<>();
+            records.forEach(record -> last.put(record.partition(), record.offset()));
+            if (isWhole) {
+                passed.forEach((partition, offset) -> last.merge(partition, offset, Math::max));
+                place.put("finished", !page.has("next_page_token"))
+                        .put("token", page.path("next_page_token").textValue())
+                        .put("caught_up", page.path("caught_up").asBoolean());
+            }
+            ObjectNode seen = place.put("has_printed", true).withObjectProperty("seen");
+            last.forEach((partition, offset) -> seen.put(
+                    partition.toString(),
+                    Math.max(offset, seen.path(partition.toString()).asLong(-1))));
+            if (System.nanoTime() - savedAtNanos.orElseThrow() > SAVE_NANOS) {
+                save();
+            }
+        } finally {
+            printing.unlock();
+        }
+    }
+
+    private void save() {
+        if (!written.equals(Optional.of(place))) {
+            AppendedOutput.sync();
+            file.write(place);
+            written = Optional.of(place.deepCopy());
+        }
+        savedAtNanos = Optional.of(System.nanoTime());
+    }
+
+    /** Keeps the lock, so that nothing more is printed until the process has ended. */
+    @SuppressWarnings("LockNotBeforeTry")
+    private void saveAtStop() {
+        try {
+            if (printing.tryLock(STOP_SECONDS, TimeUnit.SECONDS)) {
+                saveAndRelease();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void saveAndRelease() {
+        try (file) {
+            if (written.isPresent()) {
+                save();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        printing.lock();
+        try {
+            saveAndRelease();
+        } finally {
+            printing.unlock();
+            try {
+                Runtime.getRuntime().removeShutdownHook(onStop);
+            } catch (IllegalStateException processIsEnding) {
+                // The hook finds nothing to save.
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.tidemark.client.split;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Sends the requests of one read or histogram. Many threads call it at once. */
+public interface SplitApi<R> {
+    /** A server lets a page with this header and value wait, so that writes go first. */
+    String PRIORITY = "Priority";
+
+    String LOWEST_PRIORITY = "u=7";
+
+    /**
+     * Sends the request once, together with the selection of the read.
+     *
+     * @throws RuntimeException for the caller of the merge, unless the request succeeds later
+     */
+    Answer<R> send(Request request);
+
+    Trouble troubleOf(RuntimeException failure);
+
+    /**
+     * A request for a plan or a page.
+     *
+     * @param follows whether to keep the {@code follow} of the read. A split never follows.
+     * @param limit of the splits in a plan, or of the records in a page
+     * @param bytes {@code split_bytes} for a plan, and {@code max_bytes} for a page
+     */
+    record Request(boolean isPlan, String token, boolean follows, int limit, long bytes) {
+        public String nameOfBytes() {
+            return isPlan ? "split_bytes" : "max_bytes";
+        }
+    }
+
+    /**
+     * A plan or a page.
+     *
+     * @param fields all fields but the records
+     * @param length of the answer in bytes
+     */
+    record Answer<R>(JsonNode fields, List<R> records, long length) {
+        /** What the API counts for a record beyond its JSON. Its objects need about as much. */
+        private static final int RECORD_BYTES = 160;
+
+        /** Returns about what the records count towards {@code max_bytes}, and what they need in the heap. */
+        long sizeBytes() {
+            return length * 4 / 3 + (long) RECORD_BYTES * records.size();
+        }
+    }
+
+    /** What a failure means for the read. */
+    enum Trouble {
+        /** Status 429, 502 to 504, status 500 of a gateway, or a broken connection. */
+        TEMPORARY,
+        /** A damaged batch, which stops only its partition. */
+        DAMAGE,
+        FINAL;
+
+        /** @param hasError tells whether the answer names an error of Kafka */
+        public static Trouble ofRefusal(Predicate<String> hasError) {
+            return Stream.of("CORRUPT_MESSAGE", "INVALID_RECORD", "MESSAGE_TOO_LARGE")
+                            .anyMatch(hasError)
+                    ? DAMAGE
+                    : FINAL;
+        }
+    }
+}

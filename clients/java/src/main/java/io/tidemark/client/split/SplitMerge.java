@@ -1,0 +1,267 @@
+package io.tidemark.client.split;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/**
+ * Turns the pages of splits into the answer of one chain of pages. It does no I/O. Used by one thread at a time.
+ *
+ * <p><b>What must hold.</b> The result does not depend on the order in which answers arrive. So only the partition that has the
+ * turn is looked at, and a loss, a count or an error shows only in its turn.
+ *
+ * <p><b>The turn</b> goes to the partition with the oldest next record, or backwards with the newest. Until a split is opened, its
+ * time stands in. Forwards, that time is no certain limit. A search uses it all the same, because the next match can be hours
+ * away. Any other read waits for the next record.
+ */
+final class SplitMerge<R extends PlacedRecord> {
+    /** The caller holds a merged page while its memory is reserved again. So it ends after pages of this size. */
+    private static final long PAGE_BYTES = 4 << 20;
+
+    private final SplitRead read;
+    private final Queue<Lane<R>> lanes = new PriorityQueue<>(
+            Comparator.<Lane<R>>comparingLong(lane -> lane.turn).thenComparingInt(lane -> lane.first.partition));
+
+    private Optional<RuntimeException> damage = Optional.empty();
+    private Optional<JsonNode> lastPlan = Optional.empty();
+
+    /** The stored bytes of the splits that the merge has left, and those of them that a chain has certainly read too. */
+    private long leftBehindBytes;
+
+    private long provenBytes;
+
+    /** Whether the next split may go on with the last loss. */
+    private boolean isInLoss;
+
+    // The page that is being filled.
+    private ObjectNode fields = JsonNodeFactory.instance.objectNode();
+    private List<R> records = new ArrayList<>();
+    private Map<Integer, Long> passed = new HashMap<>();
+    private List<JsonNode> lastAnswers = new ArrayList<>();
+    private long pageBytes;
+
+    /** The splits of one partition that the merge has not left. */
+    static final class Lane<R> {
+        Split<R> first;
+
+        /** A time, which is negated backwards. The lowest goes first. */
+        private long turn = Long.MIN_VALUE;
+
+        private boolean isOpen;
+        private int taken;
+
+        /** A chain has read these bytes only when the next split has its turn. */
+        private long unprovenBytes;
+
+        private Lane(Split<R> first) {
+            this.first = first;
+        }
+    }
+
+    SplitMerge(SplitRead read) {
+        this.read = read;
+        this.leftBehindBytes = read.firstBytes();
+        this.provenBytes = read.firstBytes();
+    }
+
+    void addLane(Split<R> first) {
+        lanes.add(new Lane<>(first));
+    }
+
+    Collection<Lane<R>> lanes() {
+        return lanes;
+    }
+
+    void endWith(JsonNode plan) {
+        lastPlan = Optional.of(plan);
+    }
+
+    long leftBehindBytes() {
+        return leftBehindBytes;
+    }
+
+    long provenBytes() {
+        return provenBytes;
+    }
+
+    /** Returns the split without which the merge cannot go on. */
+    Optional<Split<R>> awaited() {
+        return Optional.ofNullable(lanes.peek())
+                .filter(lane -> lane.first.state != Split.State.DONE && turnOf(lane) == lane.turn)
+                .map(lane -> lane.first);
+    }
+
+    /**
+     * Merges as far as it can, and returns whether {@link #takePage} has records, a loss or the end.
+     *
+     * @param wanted how many records the caller still wants
+     * @throws RuntimeException the failure of a split, once all records before it are taken
+     */
+    boolean advance(long wanted) {
+        // Behind damage, the read stops one record short. Else the caller would take its records for the answer.
+        while (!lanes.isEmpty()
+                && records.size() < wanted - (damage.isPresent() ? 1 : 0)
+                && (pageBytes < PAGE_BYTES || records.isEmpty())
+                && step(lanes.element())) {}
+        if (isInLoss || !records.isEmpty() || fields.has("lost")) {
+            return !isInLoss;
+        }
+        if (damage.isPresent() && (lanes.isEmpty() || wanted == 1)) {
+            throw damage.get();
+        }
+        return lanes.isEmpty();
+    }
+
+    private boolean step(Lane<R> lane) {
+        Split<R> split = lane.first;
+        long turn = turnOf(lane);
+        if (turn != lane.turn) {
+            lanes.remove();
+            lane.turn = turn;
+            lanes.add(lane);
+            return true;
+        }
+        provenBytes += lane.unprovenBytes;
+        lane.unprovenBytes = 0;
+        if (split.state != Split.State.DONE) {
+            return false;
+        }
+        if (split.failure.isPresent()) {
+            return stopAt(split, split.failure.get());
+        }
+        if (lane.isOpen && lane.taken < recordsOf(split).size()) {
+            records.add(recordsOf(split).get(lane.taken++));
+            return true;
+        }
+        // Deleted offsets are the lowest ones. So a read backwards comes to them after the records of a page.
+        boolean reportsLoss = lane.isOpen == read.isBackward()
+                && split.page.filter(page -> page.fields().has("lost")).isPresent();
+        if (reportsLoss && !records.isEmpty()) {
+            return false;
+        }
+        if (reportsLoss) {
+            split.page.orElseThrow().fields().path("lost").forEach(this::addLoss);
+        }
+        if (lane.isOpen) {
+            leave(lane);
+        } else {
+            lane.isOpen = true;
+            split.page.ifPresent(page -> open(page.fields()));
+        }
+        return true;
+    }
+
+    private long turnOf(Lane<R> lane) {
+        Split<R> split = lane.first;
+        if (!read.mixesPartitions() || isInLoss) {
+            return lane.turn;
+        }
+        if (lane.isOpen) {
+            return lane.taken < recordsOf(split).size()
+                    ? turnAt(recordsOf(split).get(lane.taken).timestampMs())
+                    : lane.turn;
+        }
+        boolean usesTime = read.isSearch() || read.isBackward() || split.failure.isPresent();
+        long earliest = usesTime ? Math.max(lane.turn, turnAt(split.timeMs)) : lane.turn;
+        return Math.max(earliest, split.firstRecordMs.map(this::turnAt).orElse(earliest));
+    }
+
+    /** All negative timestamps count as -1. */
+    private long turnAt(long timeMs) {
+        return read.isBackward() ? -Math.max(-1, timeMs) : Math.max(-1, timeMs);
+    }
+
+    private List<R> recordsOf(Split<R> split) {
+        return split.page.isPresent() ? split.page.get().records() : List.of();
+    }
+
+    private boolean stopAt(Split<R> split, RuntimeException failure) {
+        isInLoss = false;
+        if (split.isDamaged) {
+            damage = damage.or(() -> Optional.of(failure));
+            lanes.remove();
+        } else if (records.isEmpty() && !fields.has("lost")) {
+            throw failure;
+        }
+        return split.isDamaged;
+    }
+
+    private void open(JsonNode page) {
+        isInLoss = false;
+        if (page.has("uncompared")) {
+            long count = fields.at("/uncompared/count").asLong()
+                    + page.at("/uncompared/count").asLong();
+            fields.putIfAbsent("uncompared", page.path("uncompared").deepCopy());
+            fields.withObjectProperty("uncompared").put("count", count);
+        }
+    }
+
+    private void addLoss(JsonNode loss) {
+        JsonNode last = fields.path("lost").path(fields.path("lost").size() - 1);
+        String near = read.isBackward() ? "to_offset" : "from_offset";
+        String far = read.isBackward() ? "from_offset" : "to_offset";
+        if (last instanceof ObjectNode before
+                && before.path("partition_id").equals(loss.path("partition_id"))
+                && before.path(far).asLong() == loss.path(near).asLong()) {
+            before.set(far, loss.path(far));
+        } else {
+            fields.withArrayProperty("lost").add(loss.<JsonNode>deepCopy());
+        }
+    }
+
+    private void leave(Lane<R> lane) {
+        Split<R> split = lane.first;
+        if (split.passesAll) {
+            passed.put(split.partition, split.lastOffset(read.isBackward()));
+            split.page.ifPresent(page -> lastAnswers.add(page.fields()));
+        }
+        long last = split.lastOffset(read.isBackward());
+        boolean endsInLoss = split.page.stream()
+                .flatMap(page -> page.fields().path("lost").valueStream())
+                .anyMatch(loss -> loss.path("from_offset").asLong() <= last
+                        && last < loss.path("to_offset").asLong());
+        isInLoss = (isInLoss || endsInLoss) && split.next.isPresent();
+        pageBytes += split.memoryBytes;
+        leftBehindBytes += split.bytes;
+        if (read.isSearch() && read.mixesPartitions()) {
+            lane.unprovenBytes = split.bytes;
+        } else {
+            provenBytes += split.bytes;
+        }
+        lane.isOpen = false;
+        lane.taken = 0;
+        split.next.ifPresentOrElse(next -> lane.first = next, lanes::remove);
+    }
+
+    /** Returns what is merged. A loss that may still grow stays behind, with all else. */
+    MergedPage<R> takePage() {
+        boolean isLast = lanes.isEmpty() && damage.isEmpty();
+        if (isInLoss) {
+            ObjectNode none = JsonNodeFactory.instance.objectNode().put("next_page_token", read.token());
+            return new MergedPage<>(none, List.of(), Map.of(), List.of(), /* isLast= */ false);
+        }
+        if (!isLast) {
+            fields.put("next_page_token", read.token());
+        } else if (lastPlan.orElseThrow().has("next_page_token")) {
+            fields.put("caught_up", true).put("retry_after_ms", 0);
+            fields.set("next_page_token", lastPlan.get().path("next_page_token"));
+        }
+        lastPlan.filter(any -> isLast).ifPresent(lastAnswers::add);
+        MergedPage<R> page = new MergedPage<>(fields, records, passed, lastAnswers, isLast);
+        fields = JsonNodeFactory.instance.objectNode();
+        records = new ArrayList<>();
+        passed = new HashMap<>();
+        lastAnswers = new ArrayList<>();
+        pageBytes = 0;
+        return page;
+    }
+}

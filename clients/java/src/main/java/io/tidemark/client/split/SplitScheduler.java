@@ -1,0 +1,343 @@
+package io.tidemark.client.split;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.split.Split.State;
+import io.tidemark.client.split.SplitApi.Answer;
+import io.tidemark.client.split.SplitApi.Request;
+import io.tidemark.client.split.SplitApi.Trouble;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides which request of a split read starts next, and gives the answers to the merge. It has no I/O, no threads and no
+ * clock. Used by one thread at a time.
+ *
+ * <p><b>What must hold.</b> The splits that are started stay within the read's memory, and within {@link SplitSizes#RAMP}
+ * times the bytes that a chain would have read by now. The split that the merge waits for starts in any case.
+ */
+public final class SplitScheduler<R extends PlacedRecord> {
+    private static final int MAX_PLANNED_SPLITS = 2_000;
+    private static final int PAGE_RECORDS = 20_000;
+
+    /** A split that would fill this many times its share of a page is cut again. */
+    private static final int OVERSIZE = 4;
+
+    /** Each plan cuts all partitions, also those that are not due. Their splits double in size when this many wait. */
+    private static final int MANY_WAITING = 4_000;
+
+    private final SplitRead read;
+    private final SplitMerge<R> merge;
+    private final SplitSizes sizes;
+    private final RequestPace pace;
+    private final Comparator<Candidate<R>> urgency;
+
+    /** The last split of each partition that a later plan cuts further. */
+    private Map<Integer, Split<R>> rests = new HashMap<>();
+
+    private String restToken;
+    private boolean isPlanning;
+    private Optional<JsonNode> newestPlan = Optional.empty();
+    private long wanted;
+
+    /** A request that has started. */
+    public static final class Call<R> {
+        public final Request request;
+
+        /** Empty for a plan of the whole rest. */
+        private final Optional<Split<R>> split;
+
+        private final int halvings;
+
+        private Call(Request request, Optional<Split<R>> split, int halvings) {
+            this.request = request;
+            this.split = split;
+            this.halvings = halvings;
+        }
+    }
+
+    /**
+     * How far a read is, in stored bytes.
+     *
+     * @param totalBytes an estimate; 0 before the first plan
+     * @param limitingSetting what to raise, if the API's limit decides how many requests run
+     */
+    public record Progress(long readBytes, long totalBytes, Optional<String> limitingSetting) {}
+
+    /** @param depth how many splits of its partition are before it */
+    private record Candidate<R>(Split<R> split, int depth) {}
+
+    /** The sums over all splits that the merge has not left. */
+    private final class Survey {
+        long memoryBytes;
+        long startedBytes = merge.leftBehindBytes();
+        long doneBytes = merge.leftBehindBytes();
+        long cutBytes = merge.leftBehindBytes();
+        long uncutBytes;
+        int waiting;
+        int fewestBeforeARest = Integer.MAX_VALUE;
+        Optional<Candidate<R>> mostUrgent = Optional.empty();
+
+        Survey() {
+            merge.lanes().forEach(lane -> add(lane.first));
+        }
+
+        private void add(Split<R> first) {
+            int waitingBefore = waiting;
+            int depth = 0;
+            for (Optional<Split<R>> next = Optional.of(first); next.isPresent(); next = next.get().next, depth++) {
+                Split<R> split = next.get();
+                if (split.isUncut()) {
+                    uncutBytes += split.bytes;
+                    fewestBeforeARest = Math.min(fewestBeforeARest, waiting - waitingBefore);
+                    return;
+                }
+                cutBytes += split.bytes;
+                if (split.state != State.WAITING) {
+                    memoryBytes += split.memoryBytes;
+                    startedBytes += split.bytes;
+                    doneBytes += split.state == State.DONE ? split.bytes : 0;
+                } else if (waiting++ == waitingBefore) {
+                    Candidate<R> own = new Candidate<>(split, depth);
+                    mostUrgent = mostUrgent
+                            .filter(other -> urgency.compare(other, own) < 0)
+                            .or(() -> Optional.of(own));
+                }
+            }
+        }
+    }
+
+    /** @param wanted how many records the caller still wants */
+    public SplitScheduler(SplitRead read, long wanted, long nowMs) {
+        this.read = read;
+        this.wanted = wanted;
+        this.merge = new SplitMerge<>(read);
+        this.sizes = new SplitSizes(read);
+        this.pace = new RequestPace(read.maxParallel(), nowMs);
+        this.restToken = read.token();
+        // A search takes the splits by their times. Any other mix needs some of each partition, whatever their times
+        // are.
+        this.urgency = Comparator.<Candidate<R>>comparingLong(next -> !read.mixesPartitions()
+                        ? 0
+                        : !read.isSearch()
+                                ? next.depth()
+                                : read.isBackward() ? -next.split().timeMs : next.split().timeMs)
+                .thenComparingInt(next -> next.split().partition);
+        // Until the first plan names the partitions, one rest stands for them all.
+        Split<R> all = new Split<>(-1, 0, 0, read.isBackward() ? Long.MAX_VALUE : -1, Optional.empty(), 0);
+        rests.put(all.partition, all);
+        merge.addLane(all);
+    }
+
+    /** See {@link SplitMerge#advance}. */
+    public boolean advance(long recordsWanted) {
+        wanted = recordsWanted;
+        return merge.advance(recordsWanted);
+    }
+
+    public MergedPage<R> takePage() {
+        return merge.takePage();
+    }
+
+    public Progress progress() {
+        Survey now = new Survey();
+        return new Progress(
+                now.doneBytes,
+                newestPlan.isEmpty() ? 0 : now.cutBytes + now.uncutBytes,
+                newestPlan
+                        .filter(plan -> !pace.hasRoom()
+                                && pace.width() == plan.path("max_parallel").asInt())
+                        .map(plan -> plan.path("max_parallel_setting").textValue()));
+    }
+
+    /** Returns what the pages need that are on their way, or wait for their turn. */
+    long memoryBytes() {
+        return new Survey().memoryBytes;
+    }
+
+    /** Returns the time before which no request starts. */
+    public long nextStartMs() {
+        return pace.nextStartMs();
+    }
+
+    /** Returns a request that starts now. The caller must report its end. */
+    public Optional<Call<R>> start(long nowMs) {
+        if (!pace.hasRoom() || nowMs < pace.nextStartMs()) {
+            return Optional.empty();
+        }
+        Survey now = new Survey();
+        Optional<Split<R>> awaited = merge.awaited().filter(split -> split.state == State.WAITING);
+        if (awaited.filter(split -> !split.isUncut()).isPresent()) {
+            return start(awaited.get(), Long.MAX_VALUE, nowMs);
+        }
+        boolean isOutage = pace.hasWaitedLongEnough(nowMs);
+        if (!isPlanning && (awaited.isPresent() || (!isOutage && runsShort(now)))) {
+            return Optional.of(plan(now, nowMs));
+        }
+        long rampBytes = (1L + SplitSizes.RAMP) * merge.provenBytes() + (long) partitions() * SplitSizes.BLOCK_BYTES;
+        return now.mostUrgent
+                .map(Candidate::split)
+                .filter(split -> !isOutage
+                        && (read.kind() == SplitRead.Kind.HISTOGRAM || now.startedBytes + split.bytes <= rampBytes))
+                .flatMap(split -> start(split, read.memoryBytes() - now.memoryBytes, nowMs));
+    }
+
+    private int partitions() {
+        return Math.max(1, merge.lanes().size());
+    }
+
+    private boolean runsShort(Survey now) {
+        return now.fewestBeforeARest < Integer.MAX_VALUE
+                && 2L * (read.mixesPartitions() ? (long) now.fewestBeforeARest * rests.size() : now.waiting)
+                        < pace.width();
+    }
+
+    private Call<R> plan(Survey now, long nowMs) {
+        isPlanning = true;
+        int partitions = newestPlan.isPresent()
+                ? partitions()
+                : Math.max(1, read.first().fields().path("end_offsets").size());
+        long bytes = sizes.forPlan(now.cutBytes, now.uncutBytes, partitions, pace.width());
+        int limit = Math.max(
+                2 * Math.min(pace.width(), 16), Math.max(pace.width(), read.mixesPartitions() ? partitions : 0));
+        return new Call<>(
+                new Request(
+                        /* isPlan= */ true,
+                        restToken,
+                        /* follows= */ true,
+                        Math.min(MAX_PLANNED_SPLITS, limit),
+                        bytes << Math.min(20, now.waiting / MANY_WAITING)),
+                Optional.empty(),
+                pace.start(nowMs));
+    }
+
+    private Optional<Call<R>> start(Split<R> split, long freeBytes, long nowMs) {
+        String token = split.token.orElseThrow();
+        long fitting = sizes.fittingBytes(partitions());
+        Request request;
+        if (split.isDamaged || (split.canBeCut && split.bytes > OVERSIZE * fitting)) {
+            // The smallest split around a damaged batch has the time of that batch, and so gives the error its turn.
+            long bytes = split.isDamaged ? 1 : fitting;
+            request = new Request(/* isPlan= */ true, token, /* follows= */ false, MAX_PLANNED_SPLITS / 8, bytes);
+        } else {
+            boolean skipsRecords = read.hasSeen(split.partition, split.firstOffset(read.isBackward()));
+            int limit = (int) Math.min(PAGE_RECORDS, skipsRecords ? PAGE_RECORDS : wanted);
+            long pageBytes = sizes.pageBytes(split, partitions(), pace.width());
+            long reserved = sizes.reservedBytes(split, pageBytes);
+            if (reserved > freeBytes) {
+                return Optional.empty();
+            }
+            split.memoryBytes = reserved;
+            request = new Request(/* isPlan= */ false, token, /* follows= */ false, limit, pageBytes);
+        }
+        split.state = State.RUNNING;
+        return Optional.of(new Call<>(request, Optional.of(split), pace.start(nowMs)));
+    }
+
+    public void answered(Call<R> call, Answer<R> answer) {
+        pace.answered();
+        if (call.split.isEmpty()) {
+            addPlan(answer.fields());
+        } else if (call.request.isPlan()) {
+            replace(call.split.get(), answer.fields(), call.request.bytes());
+        } else {
+            addPage(call.split.get(), answer, call.request.bytes());
+        }
+    }
+
+    private void addPlan(JsonNode plan) {
+        Map<Integer, Split<R>> lastSplits = new HashMap<>(rests);
+        rests.values().forEach(Split::giveWay);
+        rests = new HashMap<>();
+        for (JsonNode entry : plan.path("splits")) {
+            Split<R> split = unlessSeen(Split.of(entry, Optional.empty()));
+            Optional.ofNullable(lastSplits.put(split.partition, split))
+                    .ifPresentOrElse(before -> before.followedBy(split), () -> merge.addLane(split));
+            if (split.isUncut()) {
+                rests.put(split.partition, split);
+            }
+        }
+        isPlanning = false;
+        newestPlan = Optional.of(plan);
+        restToken = plan.path("next_page_token").asText();
+        if (rests.isEmpty()) {
+            merge.endWith(plan);
+        }
+    }
+
+    private Split<R> unlessSeen(Split<R> split) {
+        if (split.token.isPresent() && read.hasSeen(split.partition, split.lastOffset(read.isBackward()))) {
+            split.state = State.DONE;
+        }
+        return split;
+    }
+
+    private void replace(Split<R> whole, JsonNode plan, long splitBytes) {
+        Split<R> last = whole;
+        for (JsonNode entry : plan.path("splits")) {
+            last = last.followedBy(unlessSeen(Split.of(entry, nextToken(plan))));
+            last.canBeCut = !entry.has("page_token") || last.bytes <= splitBytes;
+        }
+        whole.giveWay();
+    }
+
+    private static Optional<String> nextToken(JsonNode answer) {
+        return Optional.ofNullable(answer.path("next_page_token").textValue());
+    }
+
+    private void addPage(Split<R> split, Answer<R> page, long pageBytes) {
+        Optional<String> next = nextToken(page.fields());
+        long readBytes = Math.min(
+                split.bytes,
+                next.isEmpty() ? split.bytes : page.fields().path("read_bytes").asLong());
+        sizes.note(page, readBytes);
+        split.memoryBytes = page.sizeBytes();
+        // A large record of each partition would not fit into the memory. Its time is enough until it has its turn.
+        if (read.mixesPartitions()
+                && page.records().size() == 1
+                && page.sizeBytes() > pageBytes
+                && split.firstRecordMs.isEmpty()
+                && !page.fields().has("lost")
+                && memoryBytes() > read.memoryBytes()) {
+            split.firstRecordMs = Optional.of(page.records().get(0).timestampMs());
+            split.state = State.WAITING;
+            return;
+        }
+        if (next.isPresent()) {
+            Split<R> remainder = split.followedBy(
+                    new Split<>(split.partition, split.from, split.to, split.timeMs, next, split.bytes - readBytes));
+            remainder.isRemainder = true;
+            remainder.canBeCut = split.canBeCut;
+        }
+        split.bytes = readBytes;
+        split.passesAll = next.isEmpty();
+        split.page = Optional.of(page);
+        split.state = State.DONE;
+    }
+
+    public void failed(Call<R> call, RuntimeException failure, Trouble trouble, long nowMs) {
+        isPlanning &= call.split.isPresent();
+        call.split.ifPresent(split -> split.state = State.WAITING);
+        if (trouble == Trouble.TEMPORARY) {
+            pace.failed(call.halvings, nowMs);
+            boolean isAwaited = merge.awaited()
+                    .filter(split -> call.split.map(split::equals).orElseGet(split::isUncut))
+                    .isPresent();
+            if (!isAwaited || !pace.hasWaitedLongEnough(nowMs)) {
+                return;
+            }
+        } else {
+            pace.answered();
+        }
+        if (call.split.isEmpty()) {
+            rests.values().forEach(rest -> rest.fail(failure));
+            return;
+        }
+        Split<R> split = call.split.get();
+        split.isDamaged = trouble == Trouble.DAMAGE;
+        if (!split.isDamaged || !split.canBeCut || !read.mixesPartitions() || call.request.isPlan()) {
+            split.fail(failure);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.tidemark.client.split;
+
+/** Chooses the sizes of splits and of their pages, from what the recent pages have returned. */
+final class SplitSizes {
+    /** A read is at most this many times further ahead than it has certainly had to come. */
+    static final int RAMP = 3;
+
+    /** No split is smaller than a block of a segment, unless the batches are not merged yet. */
+    static final long BLOCK_BYTES = 256 << 10;
+
+    private static final long FIRST_SPLIT_BYTES = 8 << 20;
+
+    /** One request reads no more. */
+    private static final long MAX_SPLIT_BYTES = 64 << 20;
+
+    private static final long MAX_PAGE_BYTES = 6_000_000;
+
+    /** How much a page counts, compared with the next one. */
+    private static final double DECAY = 0.9;
+
+    private final SplitRead read;
+    private double answerBytes;
+    private double storedBytes;
+
+    SplitSizes(SplitRead read) {
+        this.read = read;
+        note(read.first(), read.firstBytes());
+    }
+
+    void note(SplitApi.Answer<?> page, long stored) {
+        answerBytes = DECAY * answerBytes + (page.records().isEmpty() ? 0 : page.sizeBytes());
+        storedBytes = DECAY * storedBytes + stored;
+    }
+
+    /** Returns how many bytes of records a stored byte gives. */
+    private double share() {
+        return Math.max(read.isSearch() ? 0 : 1, answerBytes / Math.max(1, storedBytes));
+    }
+
+    /** If the partitions take turns, each needs room for one page that is merged, and one that is on its way. */
+    private long largestPage(int partitions) {
+        return Math.max(
+                1, Math.min(MAX_PAGE_BYTES, read.memoryBytes() / (read.mixesPartitions() ? 2L * partitions : 2)));
+    }
+
+    /** Returns the size of a split whose records fill half a page. */
+    long fittingBytes(int partitions) {
+        return (long) Math.max(BLOCK_BYTES, Math.min(MAX_SPLIT_BYTES, largestPage(partitions) / 2.0 / share()));
+    }
+
+    /**
+     * Returns the size for the splits of the next plan.
+     *
+     * @param cutBytes all that was read or cut before. The ramp lets the new splits start when the read has come that far.
+     * @param uncutBytes towards the end, splits shrink, so that the last requests end together
+     */
+    long forPlan(long cutBytes, long uncutBytes, int partitions, int width) {
+        long bytes = Math.max(FIRST_SPLIT_BYTES, Math.min(RAMP * cutBytes, uncutBytes * 2 / 3) / width);
+        if (read.mixesPartitions()) {
+            // The merge needs the next split of each partition, also if the read ends a record later.
+            bytes = Math.min(bytes, Math.max(BLOCK_BYTES, RAMP * cutBytes / (2L * partitions)));
+        }
+        return Math.min(bytes, fittingBytes(partitions));
+    }
+
+    /** Returns {@code max_bytes} for a split. A search leaves some room for a sudden heap of matches. */
+    long pageBytes(Split<?> split, int partitions, int width) {
+        long likely = Math.max((long) (2 * share() * split.bytes), read.memoryBytes() / (4L * width));
+        return split.isRemainder ? largestPage(partitions) : Math.max(1, Math.min(largestPage(partitions), likely));
+    }
+
+    /** A page has at least one record, which can be larger than {@code max_bytes}. */
+    long reservedBytes(Split<?> split, long pageBytes) {
+        return Math.max(
+                Math.max(pageBytes, split.memoryBytes), Math.min(MAX_PAGE_BYTES, (long) (share() * split.bytes)));
+    }
+}

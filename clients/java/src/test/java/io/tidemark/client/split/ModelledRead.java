@@ -1,0 +1,131 @@
+package io.tidemark.client.split;
+
+import io.tidemark.client.split.ModelledTopic.Block;
+import io.tidemark.client.split.SplitApi.Answer;
+import io.tidemark.client.split.SplitApi.Trouble;
+import io.tidemark.client.split.SplitScheduler.Call;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.LongPredicate;
+
+/** Runs the real scheduler and merge against a {@link ModelledTopic}, in simulated time. */
+final class ModelledRead {
+    static final long MEMORY_BYTES = 128 << 20;
+
+    // What a request takes.
+    long overheadMs = 60;
+    long planMs = 120;
+    long restoreMs = 700;
+    double msPerMegabyte = 22;
+
+    /** A function beyond this number is refused. */
+    int functions = Integer.MAX_VALUE;
+
+    LongPredicate isOutage = nowMs -> false;
+
+    /** What the caller needs for a record. */
+    long printMs;
+
+    final List<Block> records = new ArrayList<>();
+    final List<Long> startsMs = new ArrayList<>();
+    long nowMs;
+    int mostRunning;
+    int refused;
+    long mostHeldBytes;
+    SplitScheduler.Progress progress = new SplitScheduler.Progress(0, 0, Optional.empty());
+
+    private final ModelledTopic topic;
+    private final Queue<Running> running = new PriorityQueue<>(Comparator.comparingLong(Running::endMs));
+    private int restored = 1;
+    private int busy;
+
+    private record Running(long endMs, Call<Block> call, Optional<Answer<Block>> answer) {}
+
+    ModelledRead(ModelledTopic topic) {
+        this.topic = topic;
+    }
+
+    /** Reads until the caller has so many records, or the topic ends. */
+    ModelledRead read(boolean isSearch, long wanted, Map<Integer, Long> seen) {
+        int firstBlocks = isSearch
+                ? ModelledTopic.PAGE_BLOCKS + (topic.mixes ? topic.ends.length : 0)
+                : topic.mixes ? Math.max(16, topic.ends.length) : 16;
+        Answer<Block> first = topic.firstPage(firstBlocks);
+        nowMs = restoreMs + timeFor(topic.readBytes);
+        SplitScheduler<Block> scheduler = new SplitScheduler<>(
+                new SplitRead(
+                        topic.mixes ? SplitRead.Kind.TIME : SplitRead.Kind.PARTITION,
+                        isSearch,
+                        first,
+                        seen,
+                        Integer.MAX_VALUE,
+                        MEMORY_BYTES),
+                wanted,
+                nowMs);
+        for (long callerMs = nowMs; ; ) {
+            if (nowMs >= callerMs && scheduler.advance(wanted - records.size())) {
+                MergedPage<Block> page = scheduler.takePage();
+                records.addAll(page.records());
+                callerMs = nowMs + printMs * page.records().size();
+                progress = scheduler.progress();
+                if (page.isLast() || records.size() == wanted) {
+                    return this;
+                }
+                continue;
+            }
+            scheduler.start(nowMs).ifPresent(this::start);
+            long nextMs = running.isEmpty() ? Long.MAX_VALUE : running.element().endMs();
+            for (long timerMs : List.of(callerMs, scheduler.nextStartMs())) {
+                nextMs = timerMs > nowMs ? Math.min(nextMs, timerMs) : nextMs;
+            }
+            if (nextMs == Long.MAX_VALUE) {
+                throw new IllegalStateException("the read is stuck");
+            }
+            for (nowMs = nextMs; !running.isEmpty() && running.element().endMs() <= nowMs; ) {
+                end(running.remove(), scheduler);
+            }
+        }
+    }
+
+    ModelledRead search() {
+        return read(/* isSearch= */ true, Long.MAX_VALUE, Map.of());
+    }
+
+    ModelledRead export() {
+        return read(/* isSearch= */ false, Long.MAX_VALUE, Map.of());
+    }
+
+    private void start(Call<Block> call) {
+        startsMs.add(nowMs);
+        if (busy == functions || isOutage.test(nowMs)) {
+            refused++;
+            running.add(new Running(nowMs + overheadMs / 2, call, Optional.empty()));
+            return;
+        }
+        long before = topic.readBytes;
+        Answer<Block> answer = topic.answer(call.request);
+        mostRunning = Math.max(mostRunning, ++busy);
+        long workMs = call.request.isPlan() ? planMs : timeFor(topic.readBytes - before);
+        running.add(new Running(nowMs + workMs + (busy > restored ? restoreMs : 0), call, Optional.of(answer)));
+        restored = Math.max(restored, busy);
+    }
+
+    private long timeFor(long bytes) {
+        return overheadMs + (long) (msPerMegabyte * bytes / 1e6);
+    }
+
+    private void end(Running ended, SplitScheduler<Block> scheduler) {
+        if (ended.answer().isEmpty()) {
+            scheduler.failed(ended.call(), new IllegalStateException("refused"), Trouble.TEMPORARY, nowMs);
+            return;
+        }
+        busy--;
+        scheduler.answered(ended.call(), ended.answer().get());
+        mostHeldBytes = Math.max(mostHeldBytes, scheduler.memoryBytes());
+    }
+}

@@ -1,0 +1,157 @@
+package io.tidemark.client.split;
+
+import static io.tidemark.client.split.ModelledRead.MEMORY_BYTES;
+import static io.tidemark.client.split.ModelledTopic.BLOCK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.client.split.ModelledTopic.Block;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Counts the requests, bytes and memory of large reads, in simulated time. */
+class SplitSchedulerTest {
+    private static final long GB = 1L << 30;
+
+    private static ModelledTopic rareMatches(int partitions, long bytes, int width) {
+        ModelledTopic topic = new ModelledTopic(partitions, any -> bytes / partitions, width, /* mixes= */ true);
+        topic.matches = offset -> offset % 100 == 99;
+        topic.recordBytes = 1_000;
+        return topic;
+    }
+
+    @Test
+    void searchOfADayReadsEachByteOnceWithinTheWidthAndTheRate() {
+        ModelledTopic topic = rareMatches(6, 80 * GB, 400);
+
+        ModelledRead read = new ModelledRead(topic).search();
+
+        assertThat(topic.readBytes).isEqualTo(topic.bytes());
+        assertThat(read.records).hasSize(6 * 546).isSortedAccordingTo(Comparator.comparingLong(Block::timestampMs));
+        assertThat(read.mostRunning).isBetween(300, 400);
+        assertThat(read.startsMs.size()).isBetween(1_280, 2_800);
+        assertThat(IntStream.range(251, read.startsMs.size())
+                        .mapToLong(i -> read.startsMs.get(i) - read.startsMs.get(i - 251))
+                        .min()
+                        .orElseThrow())
+                .isGreaterThanOrEqualTo(1_000);
+        assertThat(read.nowMs).isLessThan(20_000);
+        assertThat(read.progress.readBytes()).isEqualTo(topic.bytes()).isEqualTo(read.progress.totalBytes());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "6, true", "100, true", "1000, true", "6, false"})
+    void searchThatStopsEarlyHasReadAtMostFourTimesItsChainAndAPage(int partitions, boolean mixes) {
+        for (double part : new double[] {0.009, 0.02, 0.05, 0.2}) {
+            ModelledTopic topic = new ModelledTopic(partitions, any -> 40 * GB / partitions, 400, mixes);
+            long match = (long) (part * topic.ends[0] * (mixes ? 1 : 4)) + 1;
+            topic.matches = offset -> offset == match;
+            topic.recordBytes = 1_000;
+
+            ModelledRead read = new ModelledRead(topic).read(/* isSearch= */ true, 1, Map.of());
+
+            long chainBytes = match * BLOCK * (mixes ? partitions : 1);
+            long pageBytes = (ModelledTopic.PAGE_BLOCKS + partitions) * BLOCK;
+            assertThat(read.records).containsExactly(new Block(0, match, topic.timeAt(0, match)));
+            assertThat(topic.readBytes).as("%s of the topic", part).isLessThanOrEqualTo(4 * chainBytes + pageBytes);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "   6, false,  400000, 1000",
+        "   6,  true,  400000, 1000",
+        "1000,  true,   60000,  100",
+        "1000,  true, 3000000,  100"
+    })
+    void exportStaysWithinItsMemory(int partitions, boolean mixes, long recordBytes, long printMs) {
+        ModelledTopic topic = new ModelledTopic(partitions, any -> GB * 3 / 4 / partitions, 32, mixes);
+        topic.recordBytes = recordBytes;
+        ModelledRead read = new ModelledRead(topic);
+        read.printMs = printMs;
+
+        read.export();
+
+        assertThat(read.records)
+                .hasSize((int) (topic.bytes() / BLOCK - (mixes ? Math.max(16, partitions) : 16)))
+                .doesNotHaveDuplicates();
+        assertThat(read.mostHeldBytes).isBetween(MEMORY_BYTES / 2, MEMORY_BYTES + 12_000_000);
+    }
+
+    @Test
+    void suddenHeapOfMatchesIsCutAgainAndReadSideBySide() {
+        ModelledTopic topic = rareMatches(1, 8 * GB, 32);
+        topic.matches = offset -> offset >= 16_000 && offset < 20_000;
+        topic.recordBytes = BLOCK * 3 / 2;
+        ModelledRead read = new ModelledRead(topic);
+
+        read.search();
+
+        assertThat(read.records).hasSize(4_000).isSortedAccordingTo(Comparator.comparingLong(Block::offset));
+        assertThat(read.mostHeldBytes).isLessThan(MEMORY_BYTES + 12_000_000);
+        // One request after the other would need 40 s for the heap alone.
+        assertThat(read.nowMs).isLessThan(20_000);
+    }
+
+    @Test
+    void defaultWidthLeavesSixOfTenFunctionsToWriters() {
+        ModelledRead read = new ModelledRead(rareMatches(6, 8 * GB, 4));
+        read.functions = 4;
+
+        read.search();
+
+        assertThat(read.refused).isZero();
+        assertThat(read.mostRunning).isEqualTo(4);
+    }
+
+    @Test
+    void refusalsNarrowTheReadToWhatTheAccountHas() {
+        ModelledTopic topic = rareMatches(6, 20 * GB, 400);
+        ModelledRead read = new ModelledRead(topic);
+        read.functions = 10;
+
+        read.search();
+
+        assertThat(topic.readBytes).isEqualTo(topic.bytes());
+        assertThat(read.refused).isBetween(1, read.startsMs.size() / 5);
+    }
+
+    @Test
+    void outageOfAMinuteIsWaitedOutWithFewRequests() {
+        ModelledTopic topic = rareMatches(6, 20 * GB, 32);
+        ModelledRead read = new ModelledRead(topic);
+        read.isOutage = nowMs -> nowMs >= 6_000 && nowMs < 66_000;
+
+        read.search();
+
+        assertThat(topic.readBytes).isEqualTo(topic.bytes());
+        assertThat(read.refused).isBetween(12, 80);
+        assertThat(read.nowMs).isLessThan(110_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "6000"})
+    void longerOutageFailsWithTheLastError(long fromMs) {
+        ModelledRead read = new ModelledRead(rareMatches(6, 20 * GB, 32));
+        read.isOutage = nowMs -> nowMs >= fromMs;
+
+        assertThatThrownBy(read::search).hasMessage("refused");
+        assertThat(read.nowMs - fromMs).isBetween(60_000L, 80_000L);
+    }
+
+    @Test
+    void resumedReadDropsTheSplitsThatItHasSeen() {
+        ModelledTopic topic = rareMatches(1, 8 * GB, 32);
+
+        ModelledRead read = new ModelledRead(topic).read(/* isSearch= */ true, Long.MAX_VALUE, Map.of(0, 30_000L));
+
+        assertThat(read.records.stream().filter(record -> record.offset() > 30_000))
+                .hasSize(27);
+        assertThat(topic.readBytes)
+                .isLessThanOrEqualTo((topic.ends[0] - 30_000 + 2 * ModelledTopic.PAGE_BLOCKS + 1) * BLOCK);
+    }
+}

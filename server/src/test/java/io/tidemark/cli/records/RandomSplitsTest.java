@@ -1,0 +1,362 @@
+package io.tidemark.cli.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.records.ShuffledSplits.Outcome;
+import io.tidemark.client.split.SplitApi.Answer;
+import io.tidemark.client.split.SplitRead.Kind;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.partition.BatchByteRange;
+import io.tidemark.partition.LogIterator;
+import io.tidemark.range.RandomLog;
+import io.tidemark.range.RandomLog.Timestamps;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ObjectRange;
+import io.tidemark.store.SeededTestRunner;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicPartition;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Compares reads and histograms in splits of random sizes with a scan of random logs, and with the chain of pages. */
+@Exhaustive
+class RandomSplitsTest {
+    private static final List<Kind> ORDERS = List.of(Kind.TIME, Kind.PARTITION, Kind.NEWEST);
+
+    private record Row(int partition, long offset, long timestampMs) {}
+
+    /** A random log with a random query. */
+    private static final class Trial {
+        final RandomLog log;
+        final Random random;
+        final ShuffledSplits api;
+        final Timestamps timestamps;
+        Kind order = Kind.TIME;
+        IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
+        long fromMs;
+        long toMs;
+        String text = "";
+
+        Trial(long seed) {
+            timestamps = Timestamps.values()[(int) (seed % 4)];
+            log = new RandomLog(seed, timestamps);
+            log.change(250);
+            random = new Random(seed * 31);
+            api = new ShuffledSplits(log.process(), log.clock(), random);
+        }
+
+        /** Chooses another query, and returns its parameters. */
+        String choose(Kind kind) {
+            order = kind;
+            isolation = random.nextInt(3) > 0 ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+            fromMs = random.nextInt(3) == 0 ? random.nextInt(RandomLog.TIME_SPAN_MS / 4) : -1;
+            toMs = random.nextInt(3) == 0
+                    ? RandomLog.TIME_SPAN_MS / 4 + random.nextInt(RandomLog.TIME_SPAN_MS / 2)
+                    : kind == Kind.HISTOGRAM && random.nextBoolean() ? 200_000 : Long.MAX_VALUE;
+            text = kind == Kind.HISTOGRAM || random.nextInt(3) == 0 ? "ue-" + (1 + random.nextInt(3)) : "";
+            return (kind == Kind.HISTOGRAM ? "histogram?" : "records?order=" + lower(kind) + "&")
+                    + "isolation_level=" + lower(isolation)
+                    + (fromMs < 0 ? "" : "&from=" + Instant.ofEpochMilli(fromMs))
+                    + (toMs == Long.MAX_VALUE ? "" : "&to=" + Instant.ofEpochMilli(toMs))
+                    + (text.isEmpty() ? "" : "&search=" + text);
+        }
+
+        Answer<ReadRecord> firstPage(String target) {
+            return api.send(target + "&limit=" + (1 + random.nextInt(3)));
+        }
+
+        boolean mayMixOtherwise() {
+            return order == Kind.TIME && !text.isEmpty() && timestamps != Timestamps.SORTED;
+        }
+
+        /** Returns the records of the query in the order that the manual gives. */
+        List<Row> scan() {
+            Collection<ArrayDeque<Row>> partitions = log.scan(isolation).stream()
+                    .filter(row -> row.record().value().orElseThrow().utf8().contains(text))
+                    .map(row -> new Row(
+                            row.partition(), row.record().offset(), row.record().timestampMs()))
+                    .filter(row -> row.timestampMs() >= fromMs && row.timestampMs() < toMs)
+                    .collect(Collectors.groupingBy(Row::partition, Collectors.toCollection(ArrayDeque::new)))
+                    .values();
+            boolean isBackward = order == Kind.NEWEST;
+            Comparator<Row> first = Comparator.<Row>comparingLong(
+                            row -> isBackward ? -row.timestampMs() : order == Kind.TIME ? row.timestampMs() : 0)
+                    .thenComparingInt(Row::partition);
+            List<Row> rows = new ArrayList<>();
+            while (partitions.stream().anyMatch(left -> !left.isEmpty())) {
+                ArrayDeque<Row> next = partitions.stream()
+                        .filter(left -> !left.isEmpty())
+                        .min(Comparator.comparing(left -> isBackward ? left.getLast() : left.getFirst(), first))
+                        .orElseThrow();
+                rows.add(isBackward ? next.removeLast() : next.removeFirst());
+            }
+            return rows;
+        }
+
+        void assertSame(List<Row> actual, List<Row> expected, String target) {
+            assertEqual(
+                    mayMixOtherwise() ? byPartition(actual) : actual,
+                    mayMixOtherwise() ? byPartition(expected) : expected,
+                    target);
+        }
+    }
+
+    @Test
+    void splitsAndTheChainEqualAScan() throws InterruptedException {
+        AtomicInteger splits = new AtomicInteger();
+        SeededTestRunner.forEach(8, 150, seed -> {
+            Trial trial = new Trial(seed);
+            for (Kind order : ORDERS) {
+                String target = trial.choose(order)
+                        + (order != Kind.NEWEST && trial.random.nextBoolean() ? "&follow=true" : "");
+                Answer<ReadRecord> first = trial.firstPage(target);
+                long limit = trial.random.nextInt(3) > 0 || trial.mayMixOtherwise()
+                        ? Long.MAX_VALUE
+                        : 3 + trial.random.nextInt(200);
+
+                Outcome merged = trial.api.inSplits(target, order, first, limit);
+
+                List<Row> expected = trial.scan().stream().limit(limit).toList();
+                assertThat(merged.error).isEmpty();
+                assertThat(merged.lost).isEmpty();
+                trial.assertSame(rows(merged), expected, target);
+                trial.assertSame(rows(trial.api.chain(target, first, limit)), expected, "chain of " + target);
+                if (target.contains("follow") && limit == Long.MAX_VALUE) {
+                    assertThat(trial.api
+                                    .send(target + "&page_token=" + merged.token)
+                                    .records())
+                            .isEmpty();
+                }
+            }
+            splits.addAndGet(trial.api.splits);
+        });
+        assertThat(splits).hasValueGreaterThan(100);
+    }
+
+    @Test
+    void recordsThatLiveThroughMaintenanceBetweenTheRequestsComeOnce() throws InterruptedException {
+        SeededTestRunner.forEach(6, 150, seed -> {
+            Trial trial = new Trial(seed);
+            Kind order = ORDERS.get((int) (seed % 3));
+            String target = trial.choose(order);
+            List<Row> before = trial.scan();
+            int[] changes = {8};
+            trial.api.betweenRequests =
+                    () -> trial.log.change(trial.random.nextInt(3) == 0 && changes[0]-- > 0 ? 40 : 0);
+
+            Outcome merged = trial.api.inSplits(target, order, trial.firstPage(target), Long.MAX_VALUE);
+
+            Set<Row> returned = Set.copyOf(rows(merged));
+            Set<Row> after = Set.copyOf(trial.scan());
+            assertThat(merged.error).isEmpty();
+            assertThat(byPartition(rows(merged)))
+                    .isEqualTo(byPartition(before.stream()
+                            .filter(row -> after.contains(row) || returned.contains(row))
+                            .toList()));
+            if (!trial.log.isCompacted()) {
+                assertThat(before.stream().filter(row -> !returned.contains(row) && !isLost(row, merged)))
+                        .isEmpty();
+            }
+            assertThat(returned.stream().filter(row -> isLost(row, merged))).isEmpty();
+        });
+    }
+
+    @Test
+    void trimDuringTheReadIsOneLossAsInTheChain() throws InterruptedException {
+        AtomicInteger losses = new AtomicInteger();
+        SeededTestRunner.forEach(6, 150, seed -> {
+            Trial trial = new Trial(seed);
+            Kind order = ORDERS.get((int) (seed % 3));
+            trial.choose(order);
+            String target = "records?order=" + lower(order);
+            Answer<ReadRecord> first = trial.firstPage(target);
+            long high = trial.log.head(trial.log.topic.partition(0)).offsets().high();
+            Runnable trim = () -> trial.log.deleteBefore(new TopicPartition(trial.log.topic.name(), 0), high * 2 / 3);
+            // The trim comes after the first plan, or before it.
+            int[] requests = {trial.random.nextInt(2)};
+            trial.api.betweenRequests = () -> {
+                if (requests[0]-- == 0) {
+                    trim.run();
+                }
+            };
+
+            Outcome merged = trial.api.inSplits(target, order, first, Long.MAX_VALUE);
+
+            Outcome chain = trial.api.chain(target, first, Long.MAX_VALUE);
+            assertThat(merged.lost).isEqualTo(chain.lost);
+            assertEqual(rows(merged), rows(chain), target);
+            losses.addAndGet(merged.lost.size());
+        });
+        assertThat(losses).hasPositiveValue();
+    }
+
+    @Test
+    void damagedBatchGivesTheRecordsAndTheErrorOfTheChain() throws InterruptedException {
+        AtomicInteger errors = new AtomicInteger();
+        SeededTestRunner.forEach(6, 150, seed -> {
+            Trial trial = new Trial(seed);
+            List<String> targets = ORDERS.stream()
+                    .map(order -> "records?order=" + lower(order)
+                            + (trial.timestamps == Timestamps.SORTED && trial.random.nextBoolean() ? "&search=1" : ""))
+                    .toList();
+            List<Answer<ReadRecord>> firsts =
+                    targets.stream().map(trial::firstPage).toList();
+            damageABatch(trial);
+            for (int i = 0; i < 2 * ORDERS.size(); i++) {
+                long limit = i < ORDERS.size() ? Long.MAX_VALUE : 4 + trial.random.nextInt(400);
+                String target = targets.get(i % 3);
+
+                Outcome merged = trial.api.inSplits(target, ORDERS.get(i % 3), firsts.get(i % 3), limit);
+
+                Outcome chain = trial.api.chain(target, firsts.get(i % 3), limit);
+                assertThat(merged.error).as(target).isEqualTo(chain.error);
+                assertEqual(rows(merged), rows(chain), target + ", " + chain.error);
+                errors.addAndGet(merged.error.isEmpty() ? 0 : 1);
+            }
+        });
+        assertThat(errors).hasValueGreaterThan(6);
+    }
+
+    @Test
+    void restoreDuringTheReadIsRefusedAsInTheChain() {
+        Trial trial = new Trial(1);
+        ItemKey head = PartitionHead.key(trial.log.topic.partition(0));
+        Item backup = trial.log.items().get(head).orElseThrow();
+        trial.log.change(40);
+        List<Answer<ReadRecord>> firsts = ORDERS.stream()
+                .map(order -> trial.firstPage("records?order=" + lower(order)))
+                .toList();
+
+        trial.log.items().put(head, backup, List.of());
+
+        for (int i = 0; i < ORDERS.size(); i++) {
+            String target = "records?order=" + lower(ORDERS.get(i));
+            assertThat(trial.api.inSplits(target, ORDERS.get(i), firsts.get(i), Long.MAX_VALUE).error)
+                    .contains("restored from a backup")
+                    .isEqualTo(trial.api.chain(target, firsts.get(i), Long.MAX_VALUE).error);
+        }
+    }
+
+    @Test
+    void splitsCountEachUncomparedRecordOnce() throws InterruptedException {
+        SeededTestRunner.forEach(3, 40, seed -> {
+            Trial trial = new Trial(seed);
+            Kind order = ORDERS.get((int) (seed % 3));
+            // No key is a number. One matches, so that the first page ends.
+            String filters = "[{\"key\":[{\"compare\":[\">\",1]}]},{\"value\":[{\"suffix\":\"7\"}]}]";
+            String target = "records?order=" + lower(order) + "&filters=" + ApiCall.encode(filters);
+            Answer<ReadRecord> first = trial.firstPage(target);
+
+            Outcome merged = trial.api.inSplits(target, order, first, Long.MAX_VALUE);
+
+            assertThat(merged.uncompared)
+                    .isPositive()
+                    .isEqualTo(trial.api.chain(target, first, Long.MAX_VALUE).uncompared);
+        });
+    }
+
+    @Test
+    void splitsOfAHistogramAddUpToAScanWhileTheLogIsMerged() throws InterruptedException {
+        SeededTestRunner.forEach(8, 150, seed -> {
+            Trial trial = new Trial(seed);
+            String range = trial.choose(Kind.HISTOGRAM);
+            String target = range
+                    + (range.contains("&to=") && seed % 2 == 0
+                            ? "&by=minute&zone=Europe/Berlin"
+                            : "&buckets=" + (1 + trial.random.nextInt(30)));
+            List<Row> rows = trial.scan();
+            Answer<ReadRecord> plan = trial.api.send(target + "&split_bytes=1&limit=1");
+            if (!plan.fields().has("next_page_token")) {
+                return;
+            }
+            int[] merges = {1};
+            trial.api.betweenRequests = () -> {
+                if (trial.random.nextInt(4) == 0 && merges[0]-- > 0) {
+                    trial.log.mergeWithoutChangingRecords();
+                }
+            };
+
+            Outcome merged = trial.api.inSplits(target, Kind.HISTOGRAM, plan, Long.MAX_VALUE);
+
+            plan.fields()
+                    .findValuesAsText("page_token")
+                    .forEach(token -> merged.last.add(
+                            trial.api.send(target + "&page_token=" + token).fields()));
+            assertThat(merged.error).isEmpty();
+            assertThat(plan.fields().path("data")).isNotEmpty().allSatisfy(bucket -> {
+                long count = rows.stream()
+                        .filter(row -> row.timestampMs() >= bucket.path("from").asLong()
+                                && row.timestampMs() < bucket.path("to").asLong())
+                        .count();
+                List<JsonNode> parts = merged.last.stream()
+                        .flatMap(answer -> answer.path("data").valueStream())
+                        .filter(part -> part.path("from").equals(bucket.path("from"))
+                                && part.path("to").equals(bucket.path("to")))
+                        .toList();
+                for (String bound : List.of("at_least", "at_most")) {
+                    assertThat(parts.stream()
+                                    .mapToLong(part -> part.path(bound).asLong())
+                                    .sum())
+                            .isEqualTo(count);
+                }
+            });
+        });
+    }
+
+    /** Changes the last byte of a run or a block, which a checksum covers. */
+    private static void damageABatch(Trial trial) {
+        PartitionId partition = trial.log.topic.partition(trial.random.nextInt(trial.log.topic.partitionCount()));
+        PartitionHead head = trial.log.head(partition);
+        List<ObjectRange> ranges = new ArrayList<>();
+        LogIterator.of(trial.log.items(), partition, head, head.offsets().low())
+                .forEachRemaining(part -> ranges.addAll(BatchByteRange.inObjects(BatchByteRange.of(partition, part))));
+        ObjectRange range = ranges.get(trial.random.nextInt(ranges.size()));
+        trial.log.damageObject(range.key(), (int) range.position() + range.length() - 1);
+    }
+
+    /** Shows only the place of the first difference. */
+    private static void assertEqual(List<Row> actual, List<Row> expected, String what) {
+        int same = Arrays.mismatch(actual.toArray(), expected.toArray());
+        long from = same < 0 ? actual.size() : Math.max(0, same - 2);
+        assertThat(actual.stream().skip(from).limit(5))
+                .as("%s, from row %d on", what, from)
+                .isEqualTo(expected.stream().skip(from).limit(5).toList());
+    }
+
+    private static boolean isLost(Row row, Outcome outcome) {
+        return outcome.lost.stream()
+                .anyMatch(loss -> loss.path("partition_id").asInt() == row.partition()
+                        && loss.path("from_offset").asLong() <= row.offset()
+                        && row.offset() < loss.path("to_offset").asLong());
+    }
+
+    private static List<Row> rows(Outcome outcome) {
+        return outcome.records.stream()
+                .map(record -> new Row(record.partition(), record.offset(), record.timestampMs()))
+                .toList();
+    }
+
+    private static List<Row> byPartition(List<Row> rows) {
+        return rows.stream().sorted(Comparator.comparingInt(Row::partition)).toList();
+    }
+
+    private static String lower(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,187 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Tidemark;
+import io.tidemark.api.ApiFactory;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.HttpApi;
+import io.tidemark.api.http.RequestHead;
+import io.tidemark.api.http.RouteMatch;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.CallContext;
+import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.route.RouteTable;
+import io.tidemark.client.split.MergedPage;
+import io.tidemark.client.split.SplitApi;
+import io.tidemark.client.split.SplitApi.Answer;
+import io.tidemark.client.split.SplitApi.Trouble;
+import io.tidemark.client.split.SplitRead;
+import io.tidemark.client.split.SplitScheduler;
+import io.tidemark.client.split.SplitScheduler.Call;
+import io.tidemark.record.Bytes;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * Reads the topic "events" through the real API, as a chain or in splits. Splits get random sizes, and their requests end in a
+ * random order. Some of them fail, and are repeated.
+ */
+final class ShuffledSplits {
+    private static final String TOPIC = "/v3/clusters/c/topics/events/";
+
+    private final HandlerDependencies service;
+    private final HttpApi api;
+    private final Random random;
+
+    /** Runs before each request but the first. */
+    Runnable betweenRequests = () -> {};
+
+    int splits;
+
+    /** What a caller sees of a read. {@code last} is the last answer of a chain, and the last answers of all splits. */
+    static final class Outcome {
+        final List<ReadRecord> records = new ArrayList<>();
+        final List<JsonNode> lost = new ArrayList<>();
+        final List<JsonNode> last = new ArrayList<>();
+        long uncompared;
+        String error = "";
+        String token = "";
+
+        private void add(JsonNode fields, List<ReadRecord> more) {
+            records.addAll(more);
+            fields.path("lost").forEach(lost::add);
+            uncompared += fields.at("/uncompared/count").asLong();
+            token = fields.path("next_page_token").asText();
+        }
+    }
+
+    private static final class Refusal extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        private final String error;
+
+        Refusal(JsonNode body) {
+            super(body.path("message").asText());
+            this.error = body.path("kafka_error").asText();
+        }
+    }
+
+    ShuffledSplits(Tidemark tidemark, Clock clock, Random random) {
+        this.service = new HandlerDependencies(tidemark, "c", clock);
+        this.api = ApiFactory.forServer(service);
+        this.random = random;
+    }
+
+    /** @param target such as {@code records?order=time} */
+    Answer<ReadRecord> send(String target) {
+        String[] parts = (TOPIC + target).split("\\?", 2);
+        RequestHead head = new RequestHead(
+                "id",
+                parts[0],
+                parts[1],
+                Map.of(),
+                RouteMatch.of(RouteTable.ALL, "GET", parts[0]),
+                /* allowsStream= */ false);
+        CallContext call = new CallContext("id", Caller.ANONYMOUS, Duration.ofMinutes(5));
+        ApiReply reply =
+                service.invocations().run("fetch", call, invocation -> api.answer(head, () -> Bytes.EMPTY, invocation));
+        byte[] body = reply.body().toByteArray();
+        if (reply.status() != 200) {
+            throw new Refusal(StrictJsonMapper.read(reply.body().utf8()));
+        }
+        if (target.startsWith("histogram")) {
+            return new Answer<>(StrictJsonMapper.read(reply.body().utf8()), List.of(), body.length);
+        }
+        RecordPage page = RecordPage.parse(body);
+        return new Answer<>(page.fields(), page.records(), body.length);
+    }
+
+    Outcome chain(String target, Answer<ReadRecord> first, long limit) {
+        Outcome outcome = new Outcome();
+        try {
+            for (Answer<ReadRecord> page = first; ; ) {
+                outcome.add(page.fields(), page.records());
+                if (outcome.token.isEmpty() || page.fields().has("caught_up") || outcome.records.size() == limit) {
+                    return outcome;
+                }
+                page = send(target + "&page_token=" + outcome.token + "&limit="
+                        + Math.min(2 + random.nextInt(100), limit - outcome.records.size()));
+            }
+        } catch (Refusal e) {
+            outcome.error = String.valueOf(e.getMessage());
+            return outcome;
+        }
+    }
+
+    Outcome inSplits(String target, SplitRead.Kind kind, Answer<ReadRecord> first, long limit) {
+        Outcome outcome = new Outcome();
+        outcome.add(first.fields(), first.records());
+        if (!first.fields().has("max_parallel") || outcome.records.size() == limit) {
+            return outcome;
+        }
+        SplitRead read = new SplitRead(
+                kind,
+                target.matches(".*(search|filters)=.*"),
+                first,
+                Map.of(),
+                1 + random.nextInt(32),
+                1L << (10 + random.nextInt(16)));
+        SplitScheduler<ReadRecord> scheduler = new SplitScheduler<>(read, limit - outcome.records.size(), 0);
+        List<Call<ReadRecord>> running = new ArrayList<>();
+        try {
+            for (long nowMs = 0; nowMs < 100_000_000; nowMs += 100) {
+                if (random.nextBoolean()
+                        && (scheduler.advance(limit - outcome.records.size()) || random.nextInt(9) == 0)) {
+                    MergedPage<ReadRecord> page = scheduler.takePage();
+                    outcome.add(page.fields(), page.records());
+                    outcome.last.addAll(page.lastAnswers());
+                    if (page.isLast() || outcome.records.size() == limit) {
+                        return outcome;
+                    }
+                }
+                scheduler.start(nowMs).ifPresent(running::add);
+                if (!running.isEmpty() && random.nextInt(3) > 0) {
+                    end(running.remove(random.nextInt(running.size())), target, kind, scheduler, nowMs);
+                }
+            }
+            throw new AssertionError("the read is stuck");
+        } catch (Refusal e) {
+            outcome.error = String.valueOf(e.getMessage());
+            return outcome;
+        }
+    }
+
+    private void end(
+            Call<ReadRecord> call,
+            String target,
+            SplitRead.Kind kind,
+            SplitScheduler<ReadRecord> scheduler,
+            long nowMs) {
+        betweenRequests.run();
+        SplitApi.Request request = call.request;
+        StringBuilder query = new StringBuilder(request.follows() ? target : target.replace("&follow=true", ""))
+                .append("&page_token=" + request.token());
+        if (request.isPlan()) {
+            query.append("&limit=" + (1 + random.nextInt(request.limit())));
+            query.append("&split_bytes=" + (request.follows() ? 1L << random.nextInt(19) : request.bytes()));
+        } else if (kind != SplitRead.Kind.HISTOGRAM) {
+            query.append(
+                    "&limit=" + Math.min(request.limit(), 1 + random.nextInt(60)) + "&max_bytes=" + request.bytes());
+        }
+        splits += request.isPlan() ? 0 : 1;
+        try {
+            Optional.of(send(query.toString()))
+                    .filter(any -> random.nextInt(20) > 0)
+                    .ifPresentOrElse(
+                            answer -> scheduler.answered(call, answer),
+                            () -> scheduler.failed(call, new IllegalStateException("lost"), Trouble.TEMPORARY, nowMs));
+        } catch (Refusal e) {
+            scheduler.failed(call, e, Trouble.ofRefusal(e.error::equals), nowMs);
+        }
+    }
+}
