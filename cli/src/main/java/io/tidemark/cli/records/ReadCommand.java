@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
@@ -8,14 +7,10 @@ import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
-import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +47,6 @@ import picocli.CommandLine.TypeConversionException;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ReadCommand implements Runnable {
-    private static final Duration POLL_PAUSE = Duration.ofMillis(500);
     private static final TypedOffset START = new TypedOffset(TypedOffset.Origin.START, 0);
     private static final TypedOffset END = new TypedOffset(TypedOffset.Origin.END, 0);
 
@@ -116,10 +110,7 @@ public final class ReadCommand implements Runnable {
 
     private final HeldBackWarning heldBack = new HeldBackWarning();
     private Optional<TypedOffset> offset = Optional.empty();
-    private long gaps;
-    private Optional<ReadRecord> previous = Optional.empty();
-    private boolean hasRisen;
-    private boolean hasScannedLong;
+    private boolean hasGaps;
 
     @Override
     public void run() {
@@ -159,7 +150,7 @@ public final class ReadCommand implements Runnable {
                 resume(place, printer);
             }
         }
-        if (gaps > 0) {
+        if (hasGaps) {
             throw new CommandFailure("The output is not complete.");
         }
     }
@@ -304,121 +295,11 @@ public final class ReadCommand implements Runnable {
         if (follow || (place.isPresent() && !range.hasEnd())) {
             query.put("follow", true);
         }
-        Map<Integer, Long> seen = place.map(ReadPlace::seenBefore).orElse(Map.of());
-        boolean knowsTheEnd = place.map(ReadPlace::isCaughtUp).orElse(true);
-        UncomparedWarning uncompared = new UncomparedWarning(conditions);
-        long count = 0;
-        try (Progress progress = new Progress(spec.commandLine().getErr());
-                RangePages pages = new RangePages(
-                        api,
-                        new RangePages.Selection(range.source, query, filter, conditions, printer.printsRawValues()),
-                        parallel.requests)) {
-            SplitProgress bytes = new SplitProgress(progress, spec.commandLine().getErr());
-            pages.begin(
-                    place.flatMap(ReadPlace::token)
-                            .or(() -> offset.filter(END::equals).map(end -> "latest")),
-                    limit);
-            for (boolean goesOn = true; goesOn; ) {
-                RecordPage page = pages.take(limit - count);
-                List<ReadRecord> unseen = page.records().stream()
-                        .filter(record ->
-                                seen.isEmpty() || record.offset() > seen.getOrDefault(record.partition(), -1L))
-                        .toList();
-                List<ReadRecord> records = unseen.stream().limit(limit - count).toList();
-                long read = count += records.size();
-                boolean isCaughtUp = page.fields().path("caught_up").asBoolean();
-                goesOn =
-                        page.fields().has("next_page_token") && read < limit && (follow || !isCaughtUp || !knowsTheEnd);
-                knowsTheEnd |= isCaughtUp;
-                if (goesOn) {
-                    // Small pages would take long to pass what an earlier run has printed.
-                    long wanted = unseen.size() < page.records().size() ? Long.MAX_VALUE : limit - read;
-                    pages.askAfter(page, wanted, isCaughtUp && follow ? POLL_PAUSE : Duration.ZERO, seen);
-                }
-                progress.clear();
-                uncompared.add(page.fields());
-                heldBack.add(page.fields());
-                // A read that follows has no end, and the next program of a pipe can end this one.
-                if ((isCaughtUp && follow) || (read > 0 && !Terminal.showsOutput())) {
-                    hints.ifPresent(own -> own.print(read > 0));
-                }
-                Runnable print = () -> {
-                    printer.print(records);
-                    reportGaps(page.fields(), records, seen);
-                };
-                place.ifPresentOrElse(
-                        saved -> saved.move(
-                                page.fields(), records, records.size() == unseen.size(), pages.passed(), print),
-                        print);
-                if (!hasScannedLong && goesOn && !isCaughtUp && records.size() < RangePages.PAGE_RECORDS) {
-                    hasScannedLong = true;
-                    KeyIndexHint.afterLongScan(api, range.source, conditions)
-                            .ifPresent(spec.commandLine().getErr()::println);
-                }
-                if (isBackward()) {
-                    records.forEach(this::warnIfTimeRises);
-                }
-                if (!follow || pages.isSplit()) {
-                    progress.show(() -> "reading: " + read + " records"
-                            + pages.progress().map(bytes::describe).orElse(""));
-                }
-            }
-            progress.clear();
-            if (isBackward() && limit == 1) {
-                previous.flatMap(answer -> newerBefore(answer, pages, query)).ifPresent(this::warnIfTimeRises);
-            }
-        } finally {
-            uncompared.print();
-        }
+        RangePages.Selection selection =
+                new RangePages.Selection(range.source, query, filter, conditions, printer.printsRawValues());
+        RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, place);
+        long count = run.print(offset.filter(END::equals).map(end -> "latest"), limit, follow, parallel.requests);
+        hasGaps = run.hasGaps();
         return count;
-    }
-
-    /** One record cannot show that times rise. On sorted data, this looks only at the time that the read has searched. */
-    private Optional<ReadRecord> newerBefore(ReadRecord answer, RangePages pages, ObjectNode query) {
-        ObjectNode newer = query.deepCopy()
-                .put("order", "partition")
-                .put("partition", answer.partition())
-                .put(
-                        "from",
-                        Instant.ofEpochMilli(answer.timestampMs()).plusMillis(1).toString());
-        try {
-            return pages.read(newer, 1).records().stream()
-                    .findFirst()
-                    .filter(found -> found.offset() < answer.offset());
-        } catch (CommandFailure onlyAWarningIsLost) {
-            return Optional.empty();
-        }
-    }
-
-    private void warnIfTimeRises(ReadRecord record) {
-        if (!hasRisen
-                && previous.filter(last -> last.timestampMs() < record.timestampMs())
-                        .isPresent()) {
-            hasRisen = true;
-            spec.commandLine()
-                    .getErr()
-                    .println("tidemark: partition " + record.partition() + " is not sorted by time: offset "
-                            + record.offset() + " has a later time than a record that --newest puts before it."
-                            + " --newest begins with the record that was written last, whatever its time is.");
-        }
-        previous = Optional.of(record);
-    }
-
-    private void reportGaps(JsonNode page, List<ReadRecord> records, Map<Integer, Long> seen) {
-        List<String> found = new ArrayList<>();
-        for (JsonNode lost : page.path("lost")) {
-            int partition = lost.path("partition_id").asInt();
-            long from = Math.max(lost.path("from_offset").asLong(), seen.getOrDefault(partition, -1L) + 1);
-            if (from < lost.path("to_offset").asLong()) {
-                found.add("partition " + partition + ": the offsets from " + from + " to " + lost.path("to_offset")
-                        + " were deleted during the read");
-            }
-        }
-        records.stream()
-                .filter(record -> record.flags().contains("too_large"))
-                .forEach(record -> found.add("partition " + record.partition() + ": the record at offset "
-                        + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
-        found.forEach(gap -> spec.commandLine().getErr().println("tidemark: " + gap));
-        gaps += found.size();
     }
 }

@@ -1,0 +1,180 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.client.Terminal;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Prints the pages of a time range for {@code read}, with their warnings and the progress. Used once. */
+final class RangePrinter {
+    private static final Duration POLL_PAUSE = Duration.ofMillis(500);
+
+    private final ApiClient api;
+    private final RangePages.Selection selection;
+    private final RecordPrinter printer;
+    private final Optional<SearchHints> hints;
+    private final HeldBackWarning heldBack;
+    private final Optional<ReadPlace> place;
+    private final PrintWriter err;
+    private final boolean isBackward;
+
+    /** The last offsets that earlier runs have passed. */
+    private final Map<Integer, Long> seen;
+
+    private Optional<ReadRecord> previous = Optional.empty();
+    private boolean hasGaps;
+    private boolean hasRisen;
+    private boolean hasScannedLong;
+
+    RangePrinter(
+            ApiClient api,
+            RangePages.Selection selection,
+            RecordPrinter printer,
+            Optional<SearchHints> hints,
+            HeldBackWarning heldBack,
+            Optional<ReadPlace> place) {
+        this.api = api;
+        this.selection = selection;
+        this.printer = printer;
+        this.hints = hints;
+        this.heldBack = heldBack;
+        this.place = place;
+        this.err = selection.conditions().spec.commandLine().getErr();
+        this.isBackward = selection.query().path("order").asText().equalsIgnoreCase("newest");
+        this.seen = place.map(ReadPlace::seenBefore).orElse(Map.of());
+    }
+
+    /** Returns whether records are missing in the output. */
+    boolean hasGaps() {
+        return hasGaps;
+    }
+
+    /**
+     * Returns the number of printed records.
+     *
+     * @param follows whether to go on after the present end
+     */
+    long print(Optional<String> firstToken, long limit, boolean follows, int maxParallel) {
+        boolean knowsTheEnd = place.map(ReadPlace::isCaughtUp).orElse(true);
+        UncomparedWarning uncompared = new UncomparedWarning(selection.conditions());
+        long count = 0;
+        try (Progress progress = new Progress(err);
+                RangePages pages = new RangePages(api, selection, maxParallel)) {
+            SplitProgress bytes = new SplitProgress(progress, err);
+            pages.begin(place.flatMap(ReadPlace::token).or(() -> firstToken), limit);
+            for (boolean goesOn = true; goesOn; ) {
+                RecordPage page = pages.take(limit - count);
+                List<ReadRecord> unseen = page.records().stream()
+                        .filter(record ->
+                                seen.isEmpty() || record.offset() > seen.getOrDefault(record.partition(), -1L))
+                        .toList();
+                List<ReadRecord> records = unseen.stream().limit(limit - count).toList();
+                long read = count += records.size();
+                boolean isCaughtUp = page.fields().path("caught_up").asBoolean();
+                goesOn = page.fields().has("next_page_token")
+                        && read < limit
+                        && (follows || !isCaughtUp || !knowsTheEnd);
+                knowsTheEnd |= isCaughtUp;
+                if (goesOn) {
+                    // Small pages would take long to pass what an earlier run has printed.
+                    long wanted = unseen.size() < page.records().size() ? Long.MAX_VALUE : limit - read;
+                    pages.askAfter(page, wanted, isCaughtUp && follows ? POLL_PAUSE : Duration.ZERO, seen);
+                }
+                progress.clear();
+                uncompared.add(page.fields());
+                heldBack.add(page.fields());
+                // A read that follows has no end, and the next program of a pipe can end this one.
+                if ((isCaughtUp && follows) || (read > 0 && !Terminal.showsOutput())) {
+                    hints.ifPresent(own -> own.print(read > 0));
+                }
+                Runnable print = () -> print(page.fields(), records);
+                place.ifPresentOrElse(
+                        saved -> saved.move(
+                                page.fields(), records, records.size() == unseen.size(), pages.passed(), print),
+                        print);
+                if (!hasScannedLong && goesOn && !isCaughtUp && records.size() < RangePages.PAGE_RECORDS) {
+                    hasScannedLong = true;
+                    KeyIndexHint.afterLongScan(api, selection.source(), selection.conditions())
+                            .ifPresent(err::println);
+                }
+                if (!follows || pages.isSplit()) {
+                    progress.show(() -> "reading: " + read + " records"
+                            + pages.progress().map(bytes::describe).orElse(""));
+                }
+            }
+            progress.clear();
+            if (isBackward && limit == 1) {
+                previous.flatMap(answer -> newerBefore(answer, pages)).ifPresent(this::warnIfTimeRises);
+            }
+        } finally {
+            uncompared.print();
+        }
+        return count;
+    }
+
+    private void print(JsonNode page, List<ReadRecord> records) {
+        printer.print(records);
+        reportGaps(page, records);
+        if (isBackward) {
+            records.forEach(this::warnIfTimeRises);
+        }
+    }
+
+    /** One record cannot show that times rise. On sorted data, this looks only at the time that the read has searched. */
+    private Optional<ReadRecord> newerBefore(ReadRecord answer, RangePages pages) {
+        ObjectNode newer = selection
+                .query()
+                .deepCopy()
+                .put("order", "partition")
+                .put("partition", answer.partition())
+                .put(
+                        "from",
+                        Instant.ofEpochMilli(answer.timestampMs()).plusMillis(1).toString());
+        try {
+            return pages.read(newer, 1).records().stream()
+                    .findFirst()
+                    .filter(found -> found.offset() < answer.offset());
+        } catch (CommandFailure onlyAWarningIsLost) {
+            return Optional.empty();
+        }
+    }
+
+    private void warnIfTimeRises(ReadRecord record) {
+        if (!hasRisen
+                && previous.filter(last -> last.timestampMs() < record.timestampMs())
+                        .isPresent()) {
+            hasRisen = true;
+            err.println("tidemark: partition " + record.partition() + " is not sorted by time: offset "
+                    + record.offset() + " has a later time than a record that --newest puts before it."
+                    + " --newest begins with the record that was written last, whatever its time is.");
+        }
+        previous = Optional.of(record);
+    }
+
+    private void reportGaps(JsonNode page, List<ReadRecord> records) {
+        List<String> found = new ArrayList<>();
+        for (JsonNode lost : page.path("lost")) {
+            int partition = lost.path("partition_id").asInt();
+            long from = Math.max(lost.path("from_offset").asLong(), seen.getOrDefault(partition, -1L) + 1);
+            if (from < lost.path("to_offset").asLong()) {
+                found.add("partition " + partition + ": the offsets from " + from + " to " + lost.path("to_offset")
+                        + " were deleted during the read");
+            }
+        }
+        records.stream()
+                .filter(record -> record.flags().contains("too_large"))
+                .forEach(record -> found.add("partition " + record.partition() + ": the record at offset "
+                        + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
+        found.forEach(gap -> err.println("tidemark: " + gap));
+        hasGaps |= !found.isEmpty();
+    }
+}
