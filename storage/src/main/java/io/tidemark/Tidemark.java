@@ -210,7 +210,7 @@ public final class Tidemark {
         this.readableRanges = new ReadableRangeReader(partitions, partitionReader, environment.executor());
         this.deleteRecords = new DeleteRecordsService(partitions, heads, tails, objects, environment.executor());
         this.servers = new ServerRegistry(table);
-        this.quotas = new QuotaStore(items);
+        this.quotas = new QuotaStore(items, environment);
         this.registryStore = new RegistryStore(items, environment);
         this.groups = new GroupStore(items, environment);
         DeadLetterTopics deadLetters = new DeadLetterTopics(topics, this::produce);

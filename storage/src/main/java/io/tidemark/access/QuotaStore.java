@@ -2,9 +2,11 @@ package io.tidemark.access;
 
 import io.tidemark.layout.QuotaItem;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +22,7 @@ public final class QuotaStore {
     private static final int MAX_TRIES = 20;
 
     private final ItemStore items;
+    private final RuntimeEnvironment environment;
 
     /**
      * A change of one entity's quotas.
@@ -29,8 +32,9 @@ public final class QuotaStore {
      */
     public record Alteration(Map<String, String> entity, Map<String, Optional<Long>> rates) {}
 
-    public QuotaStore(ItemStore items) {
+    public QuotaStore(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
+        this.environment = environment;
     }
 
     /** Returns the rates of each entity. */
@@ -48,19 +52,22 @@ public final class QuotaStore {
      * @throws PolicyViolationException if the quotas would be too large
      */
     public Map<Map<String, String>, Map<String, Long>> alter(List<Alteration> alterations) {
-        for (int i = 0; i < MAX_TRIES; i++) {
-            QuotaItem stored = read();
-            Map<Map<String, String>, Map<String, Long>> rates = new LinkedHashMap<>(stored.rates());
-            for (Alteration alteration : alterations) {
-                Map<String, Long> own = new HashMap<>(rates.getOrDefault(alteration.entity(), Map.of()));
-                alteration.rates().forEach((quota, rate) -> own.compute(quota, (name, old) -> rate.orElse(null)));
-                rates.compute(alteration.entity(), (entity, old) -> own.isEmpty() ? null : own);
-            }
-            if (rates.equals(stored.rates()) || put(new QuotaItem(stored.revision() + 1, rates).encode(), stored)) {
-                return rates;
-            }
+        return ConflictRetry.run(environment, MAX_TRIES, () -> tryAlter(alterations))
+                .orElseThrow(
+                        () -> new ConcurrentModificationException("the quotas are being changed too often; try again"));
+    }
+
+    private Optional<Map<Map<String, String>, Map<String, Long>>> tryAlter(List<Alteration> alterations) {
+        QuotaItem stored = read();
+        Map<Map<String, String>, Map<String, Long>> rates = new LinkedHashMap<>(stored.rates());
+        for (Alteration alteration : alterations) {
+            Map<String, Long> own = new HashMap<>(rates.getOrDefault(alteration.entity(), Map.of()));
+            alteration.rates().forEach((quota, rate) -> own.compute(quota, (name, old) -> rate.orElse(null)));
+            rates.compute(alteration.entity(), (entity, old) -> own.isEmpty() ? null : own);
         }
-        throw new ConcurrentModificationException("the quotas are being changed too often; try again");
+        boolean isDone =
+                rates.equals(stored.rates()) || put(new QuotaItem(stored.revision() + 1, rates).encode(), stored);
+        return isDone ? Optional.of(rates) : Optional.empty();
     }
 
     private boolean put(Item next, QuotaItem stored) {

@@ -7,8 +7,8 @@ import io.tidemark.group.GroupId;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
@@ -43,7 +43,6 @@ public final class GroupStore {
     private static final int MAX_CACHED_GROUPS = 10_000;
     private static final int GROUPS_PER_QUERY = 1_000;
     private static final int MAX_ATTEMPTS = 16;
-    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(500));
     private static final Logger LOG = LoggerFactory.getLogger(GroupStore.class);
 
     private final ItemStore items;
@@ -138,20 +137,20 @@ public final class GroupStore {
      *     nothing is written.
      */
     public ResultOrError<Group> change(GroupId id, Function<Group, ResultOrError<Group>> decide) {
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-            GroupItem current = read(id);
-            ResultOrError<Group> decision = decide.apply(current.group());
-            if (!(decision instanceof ResultOrError.Success<Group> changed)
-                    || changed.value().equals(current.group())
-                    || replace(current, current.next(changed.value()))) {
-                return decision;
-            }
-            environment.sleeper().sleep(BACKOFF.pause(attempt, environment.random()));
-        }
-        throw new StoreUnavailableException(
-                StoreUnavailableException.Effect.NONE,
-                StoreUnavailableException.Kind.THROTTLED,
-                "too many processes change the group " + id + " at the same time");
+        return ConflictRetry.run(environment, MAX_ATTEMPTS, () -> tryChange(id, decide))
+                .orElseThrow(() -> new StoreUnavailableException(
+                        StoreUnavailableException.Effect.NONE,
+                        StoreUnavailableException.Kind.THROTTLED,
+                        "too many processes change the group " + id + " at the same time"));
+    }
+
+    private Optional<ResultOrError<Group>> tryChange(GroupId id, Function<Group, ResultOrError<Group>> decide) {
+        GroupItem current = read(id);
+        ResultOrError<Group> decision = decide.apply(current.group());
+        boolean isDone = !(decision instanceof ResultOrError.Success<Group> changed)
+                || changed.value().equals(current.group())
+                || replace(current, current.next(changed.value()));
+        return isDone ? Optional.of(decision) : Optional.empty();
     }
 
     private boolean replace(GroupItem current, GroupItem next) {

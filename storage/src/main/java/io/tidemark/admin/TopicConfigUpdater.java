@@ -5,6 +5,7 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -15,9 +16,9 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Changes the configs of a topic. Applies all given changes or none. Thread-safe. */
@@ -27,8 +28,6 @@ final class TopicConfigUpdater {
      * the configs of the topic in the meantime.
      */
     static final int MAX_TRIES = 10;
-
-    private static final int MAX_PAUSE_MS = 50;
 
     private final ItemStore items;
     private final RuntimeEnvironment environment;
@@ -53,27 +52,29 @@ final class TopicConfigUpdater {
     }
 
     ResultOrError<Topic> alter(TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
-        for (int i = 0; i < MAX_TRIES; i++) {
-            ResultOrError<TopicItem> found = topics.findLive(name);
-            ResultOrError<TopicConfig> altered =
-                    found.then(item -> changes.apply(item.topic()).then(wanted -> validate(item.topic(), wanted)));
-            if (altered instanceof ResultOrError.Failure<TopicConfig> refused) {
-                return ResultOrError.failure(refused.details());
-            }
-            TopicItem item = ((ResultOrError.Success<TopicItem>) found).value();
-            TopicConfig config = ((ResultOrError.Success<TopicConfig>) altered).value();
-            boolean isUnchanged = config.equals(item.topic().config());
-            if (isUnchanged || commit(item, config)) {
-                // Schedule maintenance even if the configs are unchanged: an earlier request may have stored the same
-                // configs, and then crashed before it scheduled maintenance.
-                schedulePartitions(item.topic());
-                return ResultOrError.of(item.topic().withConfig(config));
-            }
-            environment.sleeper().sleep(Duration.ofMillis(environment.random().nextInt(MAX_PAUSE_MS)));
+        return ConflictRetry.run(environment, MAX_TRIES, () -> tryAlter(name, changes))
+                .orElseGet(() -> ResultOrError.failure(
+                        KafkaError.REQUEST_TIMED_OUT,
+                        "Too many requests are changing the configs of the topic " + name + " at once. Try again."));
+    }
+
+    private Optional<ResultOrError<Topic>> tryAlter(
+            TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
+        ResultOrError<TopicItem> found = topics.findLive(name);
+        ResultOrError<TopicConfig> altered =
+                found.then(item -> changes.apply(item.topic()).then(wanted -> validate(item.topic(), wanted)));
+        if (altered instanceof ResultOrError.Failure<TopicConfig> refused) {
+            return Optional.of(ResultOrError.failure(refused.details()));
         }
-        return ResultOrError.failure(
-                KafkaError.REQUEST_TIMED_OUT,
-                "Too many requests are changing the configs of the topic " + name + " at once. Try again.");
+        TopicItem item = ((ResultOrError.Success<TopicItem>) found).value();
+        TopicConfig config = ((ResultOrError.Success<TopicConfig>) altered).value();
+        if (!config.equals(item.topic().config()) && !commit(item, config)) {
+            return Optional.empty();
+        }
+        // Schedule maintenance even if the configs are unchanged: an earlier request may have stored the same
+        // configs, and then crashed before it scheduled maintenance.
+        schedulePartitions(item.topic());
+        return Optional.of(ResultOrError.of(item.topic().withConfig(config)));
     }
 
     /**

@@ -93,7 +93,7 @@ public final class QueueFunctionService {
         ItemStore items = log.heads().observedItems();
         this.log = log;
         this.memory = memory;
-        this.store = new QueueFunctionStore(items, environment.random());
+        this.store = new QueueFunctionStore(items, environment);
         this.triggers = new SubscriptionStore(items, environment);
         this.starter = new RunStarter(store, log.queues(), triggers, environment);
         this.environment = environment;

@@ -6,23 +6,29 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.queue.QueueHandle;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.Item;
+import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** Reads and writes the functions of queues. Each method throws {@link StoreUnavailableException} if the store fails. */
-record QueueFunctionStore(ItemStore items, RandomGenerator random) {
+record QueueFunctionStore(ItemStore items, RuntimeEnvironment environment) {
     private static final int ITEMS_PER_QUERY = 100;
     private static final int MAX_ATTEMPTS = 16;
+
+    RandomGenerator random() {
+        return environment.random();
+    }
 
     /** Returns the items undecoded, so that a damaged one does not hide the others. */
     List<ItemWithKey> list(Optional<TopicId> topic) {
@@ -49,7 +55,7 @@ record QueueFunctionStore(ItemStore items, RandomGenerator random) {
                 queue.name().topic(),
                 queue.name().group(),
                 QueueFunction.of(queue.queueId(), settings).with(stop),
-                random.nextLong());
+                random().nextLong());
         return items.update(item.key(), item.updateWhen(ItemFormatVersion.absentCondition()))
                 instanceof ConditionalWriteResult.Applied;
     }
@@ -57,32 +63,40 @@ record QueueFunctionStore(ItemStore items, RandomGenerator random) {
     /**
      * Changes a function with a compare-and-set, and returns its new state; empty if it was deleted.
      *
-     * @param seen may be old. That costs a failed write, or gives an old answer if nothing changes.
+     * @param seen may be old. That costs a failed write and a read, or gives an old answer if nothing changes.
      * @param change runs again after each conflict
      */
     Optional<QueueFunctionItem> change(QueueFunctionItem seen, UnaryOperator<QueueFunction> change) {
-        Optional<QueueFunctionItem> stored = Optional.of(seen);
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-            if (stored.isEmpty()) {
-                return stored;
-            }
-            QueueFunctionItem before = stored.get();
-            QueueFunctionItem after = before.next(change.apply(before.function()), random.nextLong());
-            if (after.function().equals(before.function())) {
-                return stored;
-            }
-            if (!(items.update(seen.key(), after.updateWhen(before.unchangedCondition()))
-                    instanceof ConditionalWriteResult.ConditionFailed<Item> conflict)) {
-                return Optional.of(after);
-            }
-            stored = conflict.current()
-                    .map(item -> QueueFunctionItem.decode(seen.key(), item))
-                    .filter(item -> item.function().queueId() == seen.function().queueId());
+        // An old item is no sign of other writers, so no pause follows its conflict.
+        AtomicReference<Optional<QueueFunctionItem>> result = new AtomicReference<>(tryChange(seen, change));
+        boolean isDone = result.get().isPresent()
+                || ConflictRetry.succeeds(environment, MAX_ATTEMPTS - 1, () -> {
+                    Optional<QueueFunctionItem> stored = items.get(seen.key())
+                            .map(item -> QueueFunctionItem.decode(seen.key(), item))
+                            .filter(item ->
+                                    item.function().queueId() == seen.function().queueId());
+                    result.set(stored.flatMap(item -> tryChange(item, change)));
+                    return stored.isEmpty() || result.get().isPresent();
+                });
+        if (!isDone) {
+            throw new StoreUnavailableException(
+                    StoreUnavailableException.Effect.NONE,
+                    StoreUnavailableException.Kind.THROTTLED,
+                    "too many processes change the function of the queue " + seen.group());
         }
-        throw new StoreUnavailableException(
-                StoreUnavailableException.Effect.NONE,
-                StoreUnavailableException.Kind.THROTTLED,
-                "too many processes change the function of the queue " + seen.group());
+        return result.get();
+    }
+
+    /** Returns empty after a conflict. */
+    private Optional<QueueFunctionItem> tryChange(QueueFunctionItem before, UnaryOperator<QueueFunction> change) {
+        QueueFunctionItem after = before.next(change.apply(before.function()), random().nextLong());
+        if (after.function().equals(before.function())) {
+            return Optional.of(before);
+        }
+        return items.update(before.key(), after.updateWhen(before.unchangedCondition()))
+                        instanceof ConditionalWriteResult.Applied
+                ? Optional.of(after)
+                : Optional.empty();
     }
 
     /** Deletes the function of this queue, and not that of a later queue with the same name. */

@@ -7,6 +7,7 @@ import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemIterator;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -178,16 +180,11 @@ public final class SubscriptionStore {
      */
     public void createCursor(Subscription subscription, PartitionId partition, LongSupplier startOffset) {
         SubscriptionAndPartition id = new SubscriptionAndPartition(partition, subscription.name());
-        Optional<SubscriptionCursor> current = cursor(id);
-        for (int tries = 0; !isOf(subscription, current); tries++) {
-            SubscriptionCursor first = SubscriptionCursor.first(subscription, startOffset.getAsLong());
-            ConditionalWriteResult<SubscriptionCursor> outcome = replace(id, current, first);
-            if (outcome instanceof ConditionalWriteResult.Applied) {
-                return;
-            }
-            current = ((ConditionalWriteResult.ConditionFailed<SubscriptionCursor>) outcome).current();
-            checkTries(tries, id);
-        }
+        untilDone(
+                id,
+                current -> isOf(subscription, current)
+                        || replace(id, current, SubscriptionCursor.first(subscription, startOffset.getAsLong()))
+                                instanceof ConditionalWriteResult.Applied);
     }
 
     /** Resumes delivery in one partition, if it is paused there. */
@@ -214,16 +211,11 @@ public final class SubscriptionStore {
     public void changeCursor(
             Subscription subscription, PartitionId partition, UnaryOperator<SubscriptionCursor> change) {
         SubscriptionAndPartition id = new SubscriptionAndPartition(partition, subscription.name());
-        Optional<SubscriptionCursor> current = cursor(id);
-        for (int tries = 0; isOf(subscription, current); tries++) {
-            SubscriptionCursor before = current.get();
-            ConditionalWriteResult<SubscriptionCursor> outcome = replace(id, current, change.apply(before));
-            if (outcome instanceof ConditionalWriteResult.Applied) {
-                return;
-            }
-            current = ((ConditionalWriteResult.ConditionFailed<SubscriptionCursor>) outcome).current();
-            checkTries(tries, id);
-        }
+        untilDone(
+                id,
+                current -> !isOf(subscription, current)
+                        || replace(id, current, change.apply(current.orElseThrow()))
+                                instanceof ConditionalWriteResult.Applied);
     }
 
     private static boolean isOf(Subscription subscription, Optional<SubscriptionCursor> cursor) {
@@ -231,8 +223,9 @@ public final class SubscriptionStore {
                 .isPresent();
     }
 
-    private static void checkTries(int tries, SubscriptionAndPartition id) {
-        if (tries == MAX_TRIES) {
+    /** @param attempt gets the stored cursor, and returns false after a conflict */
+    private void untilDone(SubscriptionAndPartition id, Predicate<Optional<SubscriptionCursor>> attempt) {
+        if (!ConflictRetry.succeeds(environment, MAX_TRIES, () -> attempt.test(cursor(id)))) {
             throw new StoreUnavailableException(
                     StoreUnavailableException.Effect.NONE,
                     "cannot update the cursor of " + id + ": too many concurrent changes");
@@ -244,18 +237,14 @@ public final class SubscriptionStore {
      * belongs to a newer subscription with the same name.
      */
     public void deleteCursor(SubscriptionAndPartition id, long subscription) {
-        Optional<SubscriptionCursor> current = cursor(id);
-        for (int tries = 0;
-                current.filter(found -> found.subscription() == subscription).isPresent();
-                tries++) {
-            ConditionalWriteResult<Item> outcome =
-                    items.delete(SubscriptionCursor.key(id), current.get().unchangedConditions());
-            if (outcome instanceof ConditionalWriteResult.Applied) {
-                return;
-            }
-            current = cursor(id);
-            checkTries(tries, id);
-        }
+        untilDone(
+                id,
+                current -> current.filter(found -> found.subscription() == subscription)
+                                .isEmpty()
+                        || items.delete(
+                                        SubscriptionCursor.key(id),
+                                        current.orElseThrow().unchangedConditions())
+                                instanceof ConditionalWriteResult.Applied);
     }
 
     /**

@@ -25,7 +25,7 @@ final class QuotaStoreTest {
     private static final ItemKey KEY = new ItemKey("U", "quotas");
 
     private final TestEnvironment env = new TestEnvironment(1);
-    private final QuotaStore store = new QuotaStore(env.items());
+    private final QuotaStore store = new QuotaStore(env.items(), env.environment());
 
     private static Alteration set(String user, long rate) {
         return new Alteration(Map.of("user", user), Map.of(RATE, Optional.of(rate)));
@@ -69,7 +69,7 @@ final class QuotaStoreTest {
             FaultInjector race =
                     new FaultInjector().beforeFirst(StoreCall::isWrite, () -> store.alter(List.of(theirs)));
 
-            new QuotaStore(env.items(race)).alter(List.of(set("ours" + round, 1)));
+            new QuotaStore(env.items(race), env.environment()).alter(List.of(set("ours" + round, 1)));
 
             assertThat(store.load()).hasSize(2 * round);
         }
@@ -77,7 +77,8 @@ final class QuotaStoreTest {
 
     @Test
     void changeWhoseReplyIsLostCanBeRepeated() {
-        QuotaStore failing = new QuotaStore(env.items(new FaultInjector().failAt(2, FaultInjector.Stop.AFTER)));
+        QuotaStore failing =
+                new QuotaStore(env.items(new FaultInjector().failAt(2, FaultInjector.Stop.AFTER)), env.environment());
         List<Alteration> both = List.of(set("ann", 1), set("bob", 2));
 
         assertThatThrownBy(() -> failing.alter(both)).isInstanceOf(StoreUnavailableException.class);

@@ -27,7 +27,7 @@ final class ClientQuotasTest {
 
     private final VirtualEnvironment time = new VirtualEnvironment();
     private final TestEnvironment stores = new TestEnvironment(1);
-    private final QuotaStore ofOtherServer = new QuotaStore(stores.items());
+    private final QuotaStore ofOtherServer = new QuotaStore(stores.items(), stores.environment());
     private final List<Runnable> workers = new ArrayList<>();
     private int storeCalls;
     private boolean isStoreDown;
@@ -37,7 +37,8 @@ final class ClientQuotasTest {
         FaultInjector calls =
                 new FaultInjector().beforeEach((call, number) -> storeCalls++).fail(call -> isStoreDown);
         long bytes = 2L * COUNTERS * (QuotaMeter.COUNTER_BYTES + 100);
-        return new ClientQuotas(new QuotaStore(stores.items(calls)), isAlone, bytes, workers::add, time);
+        return new ClientQuotas(
+                new QuotaStore(stores.items(calls), stores.environment()), isAlone, bytes, workers::add, time);
     }
 
     private static List<Alteration> set(Map<String, String> entity, String quota, long rate) {
