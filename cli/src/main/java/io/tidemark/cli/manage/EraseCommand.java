@@ -11,6 +11,7 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.manage.KeyCounts.InPartition;
 import io.tidemark.record.Bytes;
 import java.time.Instant;
 import java.util.Base64;
@@ -76,25 +77,48 @@ public final class EraseCommand implements Runnable {
                     "The topic " + topic + " is not compacted, so a tombstone erases nothing."
                             + " cleanup.policy=compact would also remove the history of all other keys. \"tidemark topics trim\" deletes the oldest records.");
         }
-        KeyCounts found = KeyCounts.of(api, topic, key);
-        show(found);
+        KeyCounts found = new KeyCounts(api, topic, key);
+        show(found, key);
         ErasureOutlook outlook = new ErasureOutlook(api, topic, configs);
-        if (!found.partitions().isEmpty()) {
-            long records = found.partitions().values().stream()
-                    .mapToLong(Long::longValue)
-                    .sum();
-            confirmation.requireAlways(() -> "Erase " + PartitionRange.count(records) + " of " + topic + "?");
-            Map<Integer, Long> tombstones = new TreeMap<>();
-            found.partitions()
-                    .keySet()
-                    .forEach(partition -> tombstones.put(partition, writeTombstone(api, partition, key)));
-            listing.summarize("Wrote a tombstone to each of these partitions: " + tombstones.keySet()
+        Map<Integer, InPartition> open = new TreeMap<>(found.partitionsOf(key));
+        Map<Integer, Long> tombstones = new TreeMap<>();
+        open.forEach((partition, records) -> {
+            if (found.endsWithCommittedTombstone(key, partition, records)) {
+                tombstones.put(partition, records.lastOffset());
+            }
+        });
+        open.keySet().removeAll(tombstones.keySet());
+        if (!tombstones.isEmpty()) {
+            listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
+        }
+        if (!open.isEmpty()) {
+            confirmation.requireAlways(() -> "Erase " + count(open) + " of " + topic + "?");
+            open.keySet().forEach(partition -> tombstones.put(partition, writeTombstone(api, partition, key)));
+            listing.summarize("Wrote a tombstone to each of these partitions: " + open.keySet()
                     + ". Readers get the earlier values until compaction removes them.");
+        }
+        if (!tombstones.isEmpty()) {
             outlook.times(tombstones, Instant.now()).forEach(listing::summarize);
         }
         listing.summarize(
                 "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
         outlook.copies().forEach(listing::summarize);
+        if (tombstones.isEmpty() && hasValueInAnotherSpelling(found)) {
+            throw new CommandFailure("Nothing was erased, but another spelling of the key has a value.");
+        }
+    }
+
+    private static boolean hasValueInAnotherSpelling(KeyCounts found) {
+        return found.unreadSpellings() > 0
+                || found.spellings().keySet().stream()
+                        .anyMatch(other -> found.partitionsOf(other).entrySet().stream()
+                                .anyMatch(in -> in.getValue().hasValue()
+                                        && !found.endsWithCommittedTombstone(other, in.getKey(), in.getValue())));
+    }
+
+    private static String count(Map<Integer, InPartition> partitions) {
+        return PartitionRange.count(
+                partitions.values().stream().mapToLong(InPartition::records).sum());
     }
 
     private Bytes key() {
@@ -113,23 +137,23 @@ public final class EraseCommand implements Runnable {
         }
     }
 
-    private void show(KeyCounts found) {
-        if (found.partitions().isEmpty()) {
+    private void show(KeyCounts found, Bytes key) {
+        if (found.partitionsOf(key).isEmpty()) {
             listing.summarize("No record of " + topic + " has exactly this key. Nothing was written.");
         } else {
             listing.print(
-                    found.partitions().entrySet().stream()
+                    found.partitionsOf(key).entrySet().stream()
                             .map(count -> JsonNodeFactory.instance
                                     .objectNode()
                                     .put("partition_id", count.getKey())
-                                    .put("records", count.getValue()))
+                                    .put("records", count.getValue().records()))
                             .toList(),
                     "partition_id",
                     "records");
         }
         found.spellings()
-                .forEach((other, records) -> listing.summarize("Another spelling stays, with "
-                        + PartitionRange.count(records) + ". If it is the same person, run: " + commandFor(other)));
+                .forEach((other, words) -> listing.summarize(words + " stays, with " + count(found.partitionsOf(other))
+                        + ". If it is the same person, run: " + commandFor(other)));
         if (found.unreadSpellings() > 0) {
             listing.summarize(
                     "Another spelling stays in " + PartitionRange.count(found.unreadSpellings())

@@ -8,74 +8,147 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.record.Bytes;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * What a topic has of one key, also in open and aborted transactions.
- *
- * @param partitions the number of records with exactly this key, for each partition that has any
- * @param spellings the number of records for each other key that {@code read --key} finds
- * @param unreadSpellings the number of records with such a key that are too large to show it
- */
-record KeyCounts(SortedMap<Integer, Long> partitions, Map<Bytes, Long> spellings, long unreadSpellings) {
+/** What a topic has of one key and of its other spellings, also in open and aborted transactions. */
+final class KeyCounts {
     private static final int PAGE_RECORDS = 5_000;
 
+    private final ApiClient api;
+    private final String topic;
+    private final Map<Bytes, SortedMap<Integer, InPartition>> keys = new LinkedHashMap<>();
+    private final Map<Bytes, String> spellings = new LinkedHashMap<>();
+    private final Set<String> unread = new HashSet<>();
+
+    /** The records of one key in one partition. */
+    record InPartition(long records, boolean hasValue, long lastOffset, boolean endsWithTombstone) {
+        static InPartition of(JsonNode record) {
+            boolean hasValue = record.path("value").hasNonNull("data") || record.has("too_large");
+            return new InPartition(1, hasValue, record.path("offset").asLong(), !hasValue);
+        }
+
+        InPartition plus(InPartition later) {
+            return new InPartition(
+                    records + later.records, hasValue || later.hasValue, later.lastOffset, later.endsWithTombstone);
+        }
+    }
+
     /** @throws CommandFailure if a part of the topic was not searched */
-    static KeyCounts of(ApiClient api, String topic, Bytes key) {
-        SortedMap<Integer, Long> partitions = new TreeMap<>();
-        Map<Bytes, Long> spellings = new LinkedHashMap<>();
-        Set<String> unread = new HashSet<>();
-        StrictUtf8Codec.decode(key.toByteArray())
-                .ifPresent(text -> read(api, topic, "key", text, record -> {
-                    if (record.has("too_large")) {
-                        unread.add(place(record));
-                    } else {
-                        spellings.merge(
-                                Bytes.wrap(Base64.getDecoder()
-                                        .decode(record.at("/key/data").asText())),
-                                1L,
-                                Long::sum);
-                    }
-                }));
-        spellings.remove(key);
-        // A record that is too large comes without its key, so only the API can compare that.
-        read(api, topic, "exact_key", Base64.getEncoder().encodeToString(key.toByteArray()), record -> {
-            partitions.merge(record.path("partition_id").asInt(), 1L, Long::sum);
+    KeyCounts(ApiClient api, String topic, Bytes key) {
+        this.api = api;
+        this.topic = topic;
+        StrictUtf8Codec.decode(key.toByteArray()).ifPresent(text -> {
+            read(query().put("key", text), record -> {
+                if (record.has("too_large")) {
+                    unread.add(place(record));
+                } else {
+                    count(
+                            Bytes.wrap(Base64.getDecoder()
+                                    .decode(record.at("/key/data").asText())),
+                            record);
+                }
+            });
+            keys.keySet().forEach(other -> spellings.put(other, "Another spelling"));
+            BinarySpellings.of(text).forEach((other, name) -> {
+                countExactly(other);
+                spellings.put(other, "Another spelling, " + name + ",");
+            });
+        });
+        countExactly(key);
+        spellings.keySet().removeIf(other -> other.equals(key) || !keys.containsKey(other));
+    }
+
+    /** Returns the partitions that have records with exactly these bytes as their key. */
+    SortedMap<Integer, InPartition> partitionsOf(Bytes key) {
+        return keys.getOrDefault(key, new TreeMap<>());
+    }
+
+    /** Returns the other spellings that have records, each with the words for it. */
+    Map<Bytes, String> spellings() {
+        return spellings;
+    }
+
+    /** Returns the number of records with another spelling that are too large to show it. */
+    long unreadSpellings() {
+        return unread.size();
+    }
+
+    /** Returns false also if an open transaction hides whether the tombstone is committed. */
+    boolean endsWithCommittedTombstone(Bytes key, int partition, InPartition found) {
+        List<Long> newest = new ArrayList<>();
+        if (found.endsWithTombstone()) {
+            ObjectNode query = exactly(key)
+                    .put("isolation_level", "read_committed")
+                    .put("order", "newest")
+                    .put("partition", partition)
+                    .put("limit", 1);
+            boolean hasMore = true;
+            while (hasMore && newest.isEmpty()) {
+                hasMore = readPage(
+                        query, record -> newest.add(record.path("offset").asLong()));
+            }
+        }
+        return newest.contains(found.lastOffset());
+    }
+
+    /** A record that is too large comes without its key, so only the API can compare that. */
+    private void countExactly(Bytes key) {
+        keys.remove(key);
+        read(exactly(key), record -> {
+            count(key, record);
             unread.remove(place(record));
         });
-        return new KeyCounts(partitions, spellings, unread.size());
+    }
+
+    private void count(Bytes key, JsonNode record) {
+        keys.computeIfAbsent(key, any -> new TreeMap<>())
+                .merge(record.path("partition_id").asInt(), InPartition.of(record), InPartition::plus);
     }
 
     private static String place(JsonNode record) {
         return record.path("partition_id") + "/" + record.path("offset");
     }
 
-    private static void read(ApiClient api, String topic, String parameter, String key, Consumer<JsonNode> found) {
-        ObjectNode query = JsonNodeFactory.instance
+    private static ObjectNode exactly(Bytes key) {
+        return query().put("exact_key", Base64.getEncoder().encodeToString(key.toByteArray()));
+    }
+
+    private static ObjectNode query() {
+        return JsonNodeFactory.instance
                 .objectNode()
-                .put(parameter, key)
                 .put("isolation_level", "read_uncommitted")
                 .put("order", "partition")
                 .put("limit", PAGE_RECORDS)
                 .put("key_format", "binary")
                 .put("value_format", "binary");
+    }
+
+    private void read(ObjectNode query, Consumer<JsonNode> found) {
+        while (readPage(query, found)) {
+            // Each call moves the query to the next page.
+        }
+    }
+
+    /** Returns whether another page follows. */
+    private boolean readPage(ObjectNode query, Consumer<JsonNode> found) {
         try {
-            do {
-                JsonNode page = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:read", query)
-                        .repeatable());
-                if (!page.path("lost").isEmpty()) {
-                    throw new CommandFailure("Records were deleted meanwhile. Run the command again.");
-                }
-                page.path("data").forEach(found);
-                query.put("page_token", page.path("next_page_token").textValue());
-            } while (query.hasNonNull("page_token"));
+            JsonNode page = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:read", query)
+                    .repeatable());
+            if (!page.path("lost").isEmpty()) {
+                throw new CommandFailure("Records were deleted meanwhile. Run the command again.");
+            }
+            page.path("data").forEach(found);
+            return query.put("page_token", page.path("next_page_token").textValue())
+                    .hasNonNull("page_token");
         } catch (CommandFailure e) {
             throw new CommandFailure("The search is incomplete, so nothing was erased. " + e.getMessage());
         }

@@ -21,6 +21,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -72,6 +75,82 @@ final class EraseCommandIT {
     }
 
     @Test
+    void secondEraseWritesOnlyWhereTheKeyHasComeBack() {
+        create("max.compaction.lag.ms=1d");
+        Stream.of(0, 1).forEach(partition -> run("", "write TOPIC v -k k -p " + partition));
+        run("", "erase TOPIC -k k -y");
+        run("", "write TOPIC back -k k -p 1");
+
+        assertThat(run("y\n", "erase TOPIC -k k").err())
+                .contains("tombstone already: [0].", "Erase 3 records", "each of these partitions: [1].");
+        assertThat(run("", "erase TOPIC -k k").err())
+                .contains("tombstone already: [0, 1].", "gone by")
+                .doesNotContain("Wrote");
+        assertThat(run("", "read TOPIC --format value").out()).hasLineCount(6);
+    }
+
+    @Test
+    void tombstoneOfAnOpenOrAbortedTransactionDoesNotCount() {
+        create("max.compaction.lag.ms=1d");
+        try (KafkaProducer<String, String> producer = producer("transactional.id", topic)) {
+            producer.initTransactions();
+            for (int partition = 0; partition < 3; partition++) {
+                run("", "write TOPIC v -k k -p " + partition);
+                producer.beginTransaction();
+                assertThat(producer.send(new ProducerRecord<>(topic, partition, "k", null)))
+                        .succeedsWithin(Duration.ofMinutes(5));
+                if (partition == 0) {
+                    producer.commitTransaction();
+                } else if (partition == 1) {
+                    producer.abortTransaction();
+                }
+            }
+
+            assertThat(run("", "erase TOPIC -k k -y").err())
+                    .contains("tombstone already: [0].", "each of these partitions: [1, 2].");
+        }
+    }
+
+    /** The bytes are those of Kafka's serializers, and of Guid.ToByteArray in .NET. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            42                                   | 000000000000002a                 | an integer of 8 bytes
+            42                                   | 0000002a                         | an integer of 4 bytes
+            -2                                   | fffe                             | an integer of 2 bytes
+            4294967295                           | ffffffff                         | an integer of 4 bytes
+            42                                   | 4045000000000000                 | a double
+            0.1                                  | 3dcccccd                         | a float
+            00112233-4455-6677-8899-AABBCCDDEEFF | 00112233445566778899aabbccddeeff | a UUID of 16 bytes
+            00112233-4455-6677-8899-aabbccddeeff | 33221100554477668899aabbccddeeff | a Guid of .NET
+            """)
+    void binarySpellingWithAValueIsShownAndFailsUntilItIsErased(String text, String hex, String name) {
+        create("max.compaction.lag.ms=1d");
+        byte[] key = HexFormat.of().parseHex(hex);
+        try (KafkaProducer<byte[], String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", SERVER.bootstrapServers()),
+                new ByteArraySerializer(),
+                new StringSerializer())) {
+            assertThat(producer.send(new ProducerRecord<>(topic, 1, key, "v"))).succeedsWithin(Duration.ofMinutes(5));
+        }
+        String option = "--key-base64=" + Base64.getEncoder().encodeToString(key);
+
+        CommandResult result = result("", "erase TOPIC -y --key=" + text);
+
+        assertThat(result.err()).containsOnlyOnce("Another spelling").contains(name + ", stays, with 1 record", option);
+        assertThat(result.status()).isOne();
+        assertThat(lastValues()).containsExactly("", "v\n", "");
+        run("", "erase TOPIC -y " + option);
+        run("", "erase TOPIC -y --key=" + text);
+    }
+
+    @Test
+    void numberThatDoesNotFitHasNoSuchSpelling() {
+        assertThat(BinarySpellings.of("9007199254740993").values()).containsExactly("an integer of 8 bytes");
+        assertThat(BinarySpellings.of("-32769").values()).hasSize(4).doesNotContain("an integer of 2 bytes");
+        assertThat(BinarySpellings.of("c-17")).isEmpty();
+    }
+
+    @Test
     void peopleThatKcatHasPlacedStayErasedAfterTheirTombstonesExpire() {
         TestEnvironment log = new TestEnvironment(1);
         log.passes(Duration.between(log.now(), Instant.now()));
@@ -105,7 +184,7 @@ final class EraseCommandIT {
             compact | --key k             | 1 | A script needs --yes
             compact | --key K -y          | 0 | No record of
             compact | --key= -y           | 2 | needs a value
-            compact | -k base64:aw== -y   | 0 | --key=k
+            compact | -k base64:aw== -y   | 1 | --key=k
             compact | --key-base64 ! -y   | 2 | is not base64
             compact | -y                  | 2 | give either
             compact | -k j -k k -y        | 2 | takes one key
