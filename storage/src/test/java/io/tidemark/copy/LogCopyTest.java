@@ -323,6 +323,26 @@ final class LogCopyTest {
         assertThat(target.items().get(REVOKED)).isEmpty();
     }
 
+    /** The first pause makes the run read its mark. The second one makes that answer too old. */
+    @Test
+    void runThatIsSuspendedWhileItChecksItsMarkChecksItAgain() {
+        source.items().put(REVOKED, REVOKED_ITEM, List.of());
+        AtomicInteger pauses = new AtomicInteger();
+        FaultInjector suspended = new FaultInjector().afterEach(call -> {
+            if (call.isFor(REVOKED) && pauses.compareAndSet(0, 1)) {
+                target.passes(DAY);
+            } else if (call.isFor(UnfinishedCopy.KEY) && pauses.compareAndSet(1, 2)) {
+                copy(StoreInterceptor.NONE);
+                target.items().delete(REVOKED, List.of());
+                target.passes(DAY);
+            }
+        });
+
+        assertThatThrownBy(() -> copy(suspended)).hasMessageContaining("taken over");
+
+        assertThat(target.items().get(REVOKED)).isEmpty();
+    }
+
     /** Both runs have found the same mark, and the second one is still in its audit. */
     @Test
     void runThatIsTakenOverBeforeItsTopicsBringsNoneBack() {
