@@ -5258,7 +5258,7 @@ components:
     HeldBack:
       description: |
         The partitions that end early for `read_committed`, because a transaction is open; absent if there are none. A page with
-        `end_offsets` can have it, except at `latest`. So can the first answer of a histogram. A plan lacks it.
+        `end_offsets` can have it, except at `latest`. So can the first answer of a histogram, and the plan of a read without `page_token`.
       type: array
       items:
         type: object

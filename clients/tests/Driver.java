@@ -119,7 +119,7 @@ public class Driver {
             }
             case "splits" -> {
                 Splits splits = topic.splits(queryOf(Query.all(), job));
-                return Map.of("max_parallel", splits.maxParallel(), "texts", splits);
+                return Map.of("max_parallel", splits.maxParallel(), "texts", splits, "held_back", splits.heldBack());
             }
             case "write_unless" -> {
                 Topic guarded = topic.unlessChanged(job.path("version").asLong());

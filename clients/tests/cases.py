@@ -1077,7 +1077,7 @@ class Splits(WithSplits):
         self.fails(self.topic, "splits")
         self.create(partitions=2)
 
-        self.assertEqual(self.do("splits"), {"max_parallel": 32, "texts": []})
+        self.assertEqual(self.do("splits"), {"max_parallel": 32, "texts": [], "held_back": {}})
 
     def test_plans_and_splits_survive_throttling_outages_and_lost_replies(self):
         self.create()
@@ -1134,6 +1134,23 @@ class Splits(WithSplits):
         self.fails("cursor is damaged", "read", language=f"chain_{self.language}", query={"cursor": split})
         self.fails("is for the topic", "read", topic="other", query={"split": split})
         self.assertEqual(self.proxy.requests, [])
+
+    def test_splits_end_before_an_open_transaction_and_say_so(self):
+        self.create()
+        for value in "abc":
+            self.write(value)
+        producer = self.directly("POST", "/producers", {"transactional_id": self.topic})
+        record = {"value": {"type": "STRING", "data": "open"}, "base_sequence": 0, "transactional_id": self.topic}
+        self.directly("POST", f"/topics/{self.topic}/records", {**record, **producer})
+        self.write("later")
+
+        plans = [
+            self.do("splits", query=each) for each in ({}, {"key": "k"}, {"end": at(0)}, {"read_committed": False})
+        ]
+        self.directly("POST", f"/transactions/{self.topic}:end", {**producer, "committed": True})
+
+        self.assertEqual([plan["held_back"] for plan in plans], [{"0": 2}, {"0": 2}, {}, {}])
+        self.assertEqual([row[2] for row in self.rows_of(plans[0]["texts"])], [*"abc"])
 
     def test_split_that_is_missing_gets_a_warning(self):
         if self.language == "java":

@@ -119,7 +119,7 @@ async function run(job) {
       return read(topic, job);
     case "splits": {
       const splits = await topic.splits(camel(job.query ?? {}));
-      return { max_parallel: splits.maxParallel, texts: splits };
+      return { max_parallel: splits.maxParallel, texts: splits, held_back: Object.fromEntries(splits.heldBack) };
     }
     case "write_unless": {
       const unlessChanged = job.query ? topic.read(camel(job.query)) : job.version;

@@ -127,7 +127,7 @@ def run(job):
             return [found, records.cursor] if job.get("with_cursor") else found
         case "splits":
             splits = topic.splits(**job.get("query", {}))
-            return {"max_parallel": splits.max_parallel, "texts": splits}
+            return {"max_parallel": splits.max_parallel, "texts": splits, "held_back": splits.held_back}
         case "write_unless":
             seen = job.get("version")
             if "query" in job:

@@ -180,6 +180,17 @@ def test_function_awaits_its_handler():
     assert failure["itemIdentifier"]["offset"] == 1
 
 
+def test_read_says_what_is_held_back(api):
+    async def main():
+        records = Tidemark(api.url).topic("t").read()
+        return [record async for record in records], records.held_back
+
+    held = [{"partition_id": 0, "offsets": 3, "may_be_in_range": True}]
+    api.answers = [page(end_offsets=[], topic_id="id", held_back=held)]
+
+    assert run(main()) == ([], {0: 3})
+
+
 def test_splits_are_found_and_read_with_the_lowest_priority(api):
     async def main():
         topic = Tidemark(api.url).topic("t")

@@ -16,6 +16,9 @@ export interface Page extends Progress {
   uncompared?: { count: number; example: { field: string; value: string; expected: string } };
 }
 
+export const heldBackOf = ({ held_back: held = [] }: Page): Map<number, number> =>
+  new Map(held.filter((each) => each.may_be_in_range).map((each) => [each.partition_id, each.offsets]));
+
 export interface PageSettings {
   maxWaitMs?: number;
   keepTrying?: boolean;

@@ -5,7 +5,7 @@ import { type Cursor, ENDED, NO_CURSOR, PageCursors, type Query, textOf, unseenF
 import { toJson } from "./encoding.js";
 import { RecordsLost, TidemarkError, warnOnce } from "./errors.js";
 import { sleep } from "./http.js";
-import type { Page, Pages } from "./pages.js";
+import { heldBackOf, type Page, type Pages } from "./pages.js";
 import { type Form, TopicRecord } from "./records.js";
 
 const PAUSE_MS = 1000;
@@ -134,8 +134,7 @@ export class Reader<V> {
     }
     warnOfUncompared(start, page);
     if (page.end_offsets) {
-      const held = (page.held_back ?? []).filter((each) => each.may_be_in_range);
-      this.#heldBack = new Map(held.map((each) => [each.partition_id, each.offsets]));
+      this.#heldBack = heldBackOf(page);
     }
     this.#witness.see(page);
     [this.#start, this.#cursors, this.#done] = [start, new PageCursors(start, page), 0];

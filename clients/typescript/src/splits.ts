@@ -3,7 +3,7 @@
 import { type Cursor, decode, encode, KEYS, type Query } from "./cursor.js";
 import { TidemarkError } from "./errors.js";
 import { lacksField } from "./http.js";
-import type { Page, Pages } from "./pages.js";
+import { heldBackOf, type Page, type Pages } from "./pages.js";
 
 const SMALLEST_BYTES = 8 << 20;
 const LARGEST_BYTES = 64 << 20;
@@ -14,6 +14,8 @@ const SPLITS_FOR_EACH_READER = 4;
 export interface Splits extends Array<string> {
   /** Read at most so many splits at once, in all processes together. More can make writes fail. */
   readonly maxParallel: number;
+  /** For each partition, how many offsets the splits leave out because a transaction is open. */
+  readonly heldBack: ReadonlyMap<number, number>;
 }
 
 interface Plan extends Page {
@@ -24,14 +26,15 @@ interface Plan extends Page {
 export async function findSplits(pages: Pages, topic: string, asked: Query): Promise<Splits> {
   const query = Object.fromEntries(Object.entries(asked).sort(([a], [b]) => (a < b ? -1 : 1)));
   const fetch = async (options: Query): Promise<Plan> => (await pages.fetch({ ...query, ...options }, false)) as Plan;
-  const splitsOf = (tokens: (string | null)[], maxParallel: number): Splits => {
+  const splitsOf = (tokens: (string | null)[], maxParallel: number, heldBack = new Map<number, number>()): Splits => {
     const texts = tokens.map((token) => encode({ split: { topic, query, token } }));
-    return Object.assign(texts, { maxParallel });
+    return Object.assign(texts, { maxParallel, heldBack });
   };
 
   // Only a page tells of the key index without a further right. With that index, splits would cost more than the chain.
-  if (KEYS.some((name) => query[name] !== undefined) && !("max_parallel" in (await fetch({ limit: 1 })))) {
-    return splitsOf([null], 1);
+  const first = KEYS.some((name) => query[name] !== undefined) && (await fetch({ limit: 1 }));
+  if (first && !first.max_parallel) {
+    return splitsOf([null], 1, heldBackOf(first));
   }
   let plan: Plan;
   try {
@@ -41,7 +44,7 @@ export async function findSplits(pages: Pages, topic: string, asked: Query): Pro
     if (lacksField(error, "split_bytes")) return splitsOf([null], 1);
     throw error;
   }
-  const entries = [...plan.splits];
+  const [entries, heldBack] = [[...plan.splits], heldBackOf(plan)];
   const total = entries.reduce((sum, each) => sum + each.bytes, 0);
   const share = Math.floor(total / (plan.max_parallel * SPLITS_FOR_EACH_READER));
   const size = Math.min(Math.max(share, SMALLEST_BYTES), LARGEST_BYTES);
@@ -50,7 +53,7 @@ export async function findSplits(pages: Pages, topic: string, asked: Query): Pro
     entries.push(...plan.splits);
   }
   const tokens = entries.sort((a, b) => a.partition_id - b.partition_id).flatMap((each) => each.page_token ?? []);
-  return splitsOf(tokens, plan.max_parallel);
+  return splitsOf(tokens, plan.max_parallel, heldBack);
 }
 
 export function parseSplit(topic: string, given: string): Cursor {

@@ -19,6 +19,10 @@ FORMATS = {"key_format": "string", "value_format": "string"}
 _AFTER_WRITES = {"Priority": "u=7"}
 
 
+def held_back_of(page: Page) -> dict[int, int]:
+    return {each["partition_id"]: each["offsets"] for each in page.get("held_back", ()) if each["may_be_in_range"]}
+
+
 class Pages:
     """One thread fetches at a time. Any thread may cancel."""
 

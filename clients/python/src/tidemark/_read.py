@@ -9,7 +9,7 @@ from ._condition import Witness
 from ._cursor import ENDED, Cursor, PageCursors
 from ._errors import RecordsLost, TidemarkError
 from ._log import warn_once
-from ._pages import Page, Pages
+from ._pages import Page, Pages, held_back_of
 from ._records import NO_CURSOR, Form, TopicRecord
 
 OnLost = Callable[[RecordsLost], object]
@@ -129,8 +129,7 @@ class Records(Iterator[TopicRecord]):
         if "uncompared" in self._page:
             _warn_of_uncompared(self._start, self._page["uncompared"])
         if "end_offsets" in self._page:
-            held = self._page.get("held_back", ())
-            self._held_back = {each["partition_id"]: each["offsets"] for each in held if each["may_be_in_range"]}
+            self._held_back = held_back_of(self._page)
         self._witness.see(self._page)
         self._place = (PageCursors(self._start, self._page), 0)
         self._is_reported = True

@@ -8,7 +8,7 @@ from typing import Any
 from ._cursor import KEYS, Cursor, decode, encode
 from ._errors import TidemarkError
 from ._http import lacks_field
-from ._pages import Page, Pages
+from ._pages import Page, Pages, held_back_of
 
 _SMALLEST_BYTES = 8 << 20
 _LARGEST_BYTES = 64 << 20
@@ -19,10 +19,12 @@ _SPLITS_FOR_EACH_READER = 4
 class Splits(list[str]):
     """The texts for `read(split=…)`: by partition, and in each partition in the order of the read."""
 
-    def __init__(self, texts: Iterable[str], max_parallel: int) -> None:
+    def __init__(self, texts: Iterable[str], max_parallel: int, held_back: dict[int, int]) -> None:
         super().__init__(texts)
         self.max_parallel = max_parallel
         """Read at most so many splits at once, in all processes together. More can make writes fail."""
+        self.held_back = held_back
+        """For each partition, how many offsets the splits leave out because a transaction is open."""
 
 
 def find_splits(pages: Pages, topic: str, query: dict[str, Any]) -> Splits:
@@ -35,22 +37,24 @@ def find_splits(pages: Pages, topic: str, query: dict[str, Any]) -> Splits:
         return encode({"split": {"topic": topic, "query": dict(sorted(query.items())), "token": token}})
 
     # Only a page tells of the key index without a further right. With that index, splits would cost more than the chain.
-    if query.keys() & KEYS and "max_parallel" not in fetch(limit=1):
-        return Splits([text(None)], 1)
+    if query.keys() & KEYS and "max_parallel" not in (first := fetch(limit=1)):
+        return Splits([text(None)], 1, held_back_of(first))
     try:
         # This plan has one split, and estimates the size of the rest.
         plan = fetch(split_bytes=_SMALLEST_BYTES, limit=1)
     except TidemarkError as error:
         if lacks_field(error, "split_bytes"):
-            return Splits([text(None)], 1)
+            return Splits([text(None)], 1, {})
         raise
-    entries = list(plan["splits"])
+    entries, held_back = list(plan["splits"]), held_back_of(plan)
     share = sum(each["bytes"] for each in entries) // (plan["max_parallel"] * _SPLITS_FOR_EACH_READER)
     while "next_page_token" in plan:
         plan = fetch(split_bytes=min(max(share, _SMALLEST_BYTES), _LARGEST_BYTES), page_token=plan["next_page_token"])
         entries += plan["splits"]
     entries.sort(key=lambda each: each["partition_id"])
-    return Splits((text(each["page_token"]) for each in entries if "page_token" in each), plan["max_parallel"])
+    return Splits(
+        (text(each["page_token"]) for each in entries if "page_token" in each), plan["max_parallel"], held_back
+    )
 
 
 def parse_split(topic: str, given: str) -> Cursor:

@@ -187,6 +187,10 @@ class Records(AsyncIterator[TopicRecord]):
             raise tidemark.TidemarkError("The start is not fixed yet. Await ready(), or begin the loop.")
         return self._beginning.result().cursor
 
+    @property
+    def held_back(self) -> dict[int, int]:
+        return self._beginning.result().held_back if self._beginning.done() else {}
+
     async def aclose(self) -> None:
         self.__del__()
 

@@ -183,6 +183,9 @@ final class TimeRangeRoutes {
         if (query.follows() && plan.isComplete()) {
             json.put("caught_up", true);
         }
+        if (!plan.heldBack().isEmpty()) {
+            json.set("held_back", RangePageJson.heldBack(plan.heldBack()));
+        }
         json.putArray("data");
         return ApiReply.json(200, withSplits(json, plan));
     }

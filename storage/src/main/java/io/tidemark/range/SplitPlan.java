@@ -10,8 +10,10 @@ import java.util.Optional;
  * @param splits by partition, and in each partition in the order of the read
  * @param nextToken has all that the splits lack. A read that follows always has one.
  * @param counted only for a histogram: what its token had counted, without the splits and without the rest
+ * @param heldBack only in the plan that fixes the ends of a read
  */
-public record SplitPlan(List<Split> splits, Optional<String> nextToken, Optional<Histogram> counted) {
+public record SplitPlan(
+        List<Split> splits, Optional<String> nextToken, Optional<Histogram> counted, List<HeldBack> heldBack) {
     public static final int MAX_SPLITS = 2_000;
 
     /** The token of each split has all buckets, and the answer must have room for the tokens. */
@@ -32,6 +34,7 @@ public record SplitPlan(List<Split> splits, Optional<String> nextToken, Optional
 
     public SplitPlan {
         splits = List.copyOf(splits);
+        heldBack = List.copyOf(heldBack);
     }
 
     /** Returns whether the splits have all offsets up to the ends that the first page has fixed. */

@@ -6,7 +6,9 @@ import io.tidemark.range.PartitionCutter.Result;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -16,6 +18,7 @@ final class SplitPlanner {
     private final RangeQuery query;
     private final SplitPlan.Limits limits;
     private final ReadBudget budget;
+    private final Map<Integer, HeldBack> heldBack = new ConcurrentSkipListMap<>();
 
     /** A partition with its head, and all that is left of it. */
     private record Unread(PartitionSnapshot snapshot, Piece rest) {}
@@ -45,7 +48,8 @@ final class SplitPlanner {
         return new SplitPlan(
                 splits(results, cursor -> PageToken.encode(snapshots.topic(), once, List.of(cursor))),
                 rest.isEmpty() ? Optional.empty() : Optional.of(PageToken.encode(snapshots.topic(), query, rest)),
-                Optional.empty());
+                Optional.empty(),
+                List.copyOf(heldBack.values()));
     }
 
     SplitPlan ofHistogram(Bucketing bucketing, CountProgress before) {
@@ -75,7 +79,8 @@ final class SplitPlanner {
                         cursor -> tokens.apply(new CountProgress(
                                 counted.emptyCopy(), List.of(cursor), Integer.MAX_VALUE, Uncompared.NONE))),
                 next,
-                Optional.of(new Histogram(counted.buckets(), next, before.uncompared())));
+                Optional.of(new Histogram(counted.buckets(), next, before.uncompared())),
+                List.of());
     }
 
     private List<Result> cut(List<PartitionTurn> turns, TimeRange times, int maxSplits) {
@@ -84,6 +89,10 @@ final class SplitPlanner {
                 turn -> snapshots.read(turn.partition(), snapshot -> {
                     PartitionCursor cursor =
                             turn.cursor().orElseGet(() -> PartitionCursor.first(snapshot, query, times));
+                    if (turn.cursor().isEmpty()) {
+                        HeldBack.of(snapshot, query.selection())
+                                .ifPresent(held -> heldBack.put(turn.partition(), held));
+                    }
                     long bytes = PartitionCutter.estimateBytes(cursor.checked(snapshot), cursor, times);
                     return new Unread(snapshot, new Piece(cursor, bytes));
                 }));

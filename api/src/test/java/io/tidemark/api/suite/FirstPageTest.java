@@ -127,6 +127,10 @@ abstract class FirstPageTest {
         assertThat(api.get(committed).json().path("held_back"))
                 .hasToString("[{\"partition_id\":1,\"offsets\":3,\"may_be_in_range\":" + mayBeInRange + "}]");
         assertThat(api.get(committed + "&partition=0").json().has("held_back")).isFalse();
+        if (query.startsWith("records")) {
+            assertThat(api.get(committed + "&split_bytes=1").json().path("held_back"))
+                    .isEqualTo(api.get(committed).json().path("held_back"));
+        }
         assertThat(api.get(TOPICS + "/orders/" + query).json().has("held_back")).isFalse();
         writer.commit(1, TransactionWritingProcess.transaction(7, 0));
         assertThat(api.get(committed).json().has("held_back")).isFalse();

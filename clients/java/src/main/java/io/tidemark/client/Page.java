@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * An answer to a read. {@code progress} has all its fields but the records.
@@ -45,6 +46,15 @@ record Page(JsonNode progress, List<Fields> records, int length, Map<Integer, Lo
 
     Optional<String> nextToken() {
         return Optional.ofNullable(progress.path("next_page_token").textValue());
+    }
+
+    Map<Integer, Long> heldBack() {
+        return progress.path("held_back")
+                .valueStream()
+                .filter(held -> held.path("may_be_in_range").asBoolean())
+                .collect(Collectors.toUnmodifiableMap(
+                        held -> held.path("partition_id").asInt(),
+                        held -> held.path("offsets").asLong()));
     }
 
     boolean isCaughtUp() {

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Reads a time range page by page, or follows a topic. Other threads may only close it, or ask for its position. */
 final class Reader implements Iterator<TopicRecord> {
@@ -174,13 +173,7 @@ final class Reader implements Iterator<TopicRecord> {
         }
         Warnings.ifUncompared(start, fetched.progress().path("uncompared"));
         if (fetched.progress().has("end_offsets")) {
-            heldBack = fetched.progress()
-                    .path("held_back")
-                    .valueStream()
-                    .filter(held -> held.path("may_be_in_range").asBoolean())
-                    .collect(Collectors.toUnmodifiableMap(
-                            held -> held.path("partition_id").asInt(),
-                            held -> held.path("offsets").asLong()));
+            heldBack = fetched.heldBack();
         }
         witness.see(fetched);
         PageCursors cursors = new PageCursors(start, fetched);

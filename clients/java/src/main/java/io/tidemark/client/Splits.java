@@ -32,9 +32,10 @@ public final class Splits extends AbstractList<String> {
 
     private final List<String> texts;
     private final int maxParallel;
+    private final Map<Integer, Long> heldBack;
 
     /** @param tokens an empty one stands for the whole read */
-    private Splits(Cursor read, Stream<Optional<String>> tokens, int maxParallel) {
+    private Splits(Cursor read, Stream<Optional<String>> tokens, int maxParallel, Map<Integer, Long> heldBack) {
         ObjectNode json = Json.object();
         ObjectNode split = json.putObject("split").put("topic", read.topic());
         ObjectNode query = split.putObject("query");
@@ -48,49 +49,52 @@ public final class Splits extends AbstractList<String> {
                 })
                 .toList();
         this.maxParallel = maxParallel;
+        this.heldBack = heldBack;
     }
 
     static Splits find(Pages pages, Cursor read) {
-        Splits whole = new Splits(read, Stream.of(Optional.empty()), 1);
-        ObjectNode first = read.query().deepCopy().put("limit", 1);
-        // Only a page tells of the key index without a further right. With that index, splits would cost more than the
-        // chain.
-        if ((first.has("key") || first.has("exact_key")) && !fetch(pages, first).has("max_parallel")) {
-            return whole;
+        ObjectNode request = read.query().deepCopy().put("limit", 1);
+        // Only a page tells of the key index without a further right. With the index, splits cost more than the chain.
+        if (request.has("key") || request.has("exact_key")) {
+            Page page = fetch(pages, request);
+            if (!page.progress().has("max_parallel")) {
+                return new Splits(read, Stream.of(Optional.empty()), 1, page.heldBack());
+            }
         }
-        JsonNode plan;
         try {
-            // This plan has one split, and estimates the size of the rest.
-            plan = fetch(pages, first.put("split_bytes", SMALLEST_BYTES));
+            return ofPlans(pages, read, fetch(pages, request.put("split_bytes", SMALLEST_BYTES)));
         } catch (TidemarkException e) {
             if (e.lacksField("split_bytes")) {
-                return whole;
+                return new Splits(read, Stream.of(Optional.empty()), 1, Map.of());
             }
             throw e;
         }
-        List<JsonNode> entries = new ArrayList<>();
-        plan.path("splits").forEach(entries::add);
-        long share =
-                entries.stream().mapToLong(each -> each.path("bytes").asLong()).sum()
-                        / (plan.path("max_parallel").asInt(1) * SPLITS_FOR_EACH_READER);
-        ObjectNode next =
-                read.query().deepCopy().put("split_bytes", Math.min(Math.max(share, SMALLEST_BYTES), LARGEST_BYTES));
-        while (plan.has("next_page_token")) {
-            plan = fetch(pages, next.set("page_token", plan.get("next_page_token")));
-            plan.path("splits").forEach(entries::add);
-        }
-        return new Splits(
-                read,
-                entries.stream()
-                        .filter(each -> each.has("page_token"))
-                        .sorted(Comparator.comparingInt(
-                                each -> each.path("partition_id").asInt()))
-                        .map(each -> Optional.of(each.get("page_token").asText())),
-                plan.path("max_parallel").asInt(1));
     }
 
-    private static JsonNode fetch(Pages pages, ObjectNode request) {
-        return pages.fetch(request, /* mayWait= */ false).orElseThrow().progress();
+    /** @param first has one split, and estimates the size of the rest */
+    private static Splits ofPlans(Pages pages, Cursor read, Page first) {
+        int maxParallel = first.progress().path("max_parallel").asInt(1);
+        List<JsonNode> entries = new ArrayList<>();
+        first.progress().path("splits").forEach(entries::add);
+        long total =
+                entries.stream().mapToLong(each -> each.path("bytes").asLong()).sum();
+        long share = total / (maxParallel * SPLITS_FOR_EACH_READER);
+        ObjectNode request =
+                read.query().deepCopy().put("split_bytes", Math.min(Math.max(share, SMALLEST_BYTES), LARGEST_BYTES));
+        for (Page plan = first; plan.nextToken().isPresent(); ) {
+            plan = fetch(pages, request.put("page_token", plan.nextToken().orElseThrow()));
+            plan.progress().path("splits").forEach(entries::add);
+        }
+        Stream<Optional<String>> tokens = entries.stream()
+                .filter(each -> each.has("page_token"))
+                .sorted(Comparator.comparingInt(
+                        each -> each.path("partition_id").asInt()))
+                .map(each -> Optional.of(each.path("page_token").asText()));
+        return new Splits(read, tokens, maxParallel, first.heldBack());
+    }
+
+    private static Page fetch(Pages pages, ObjectNode request) {
+        return pages.fetch(request, /* mayWait= */ false).orElseThrow();
     }
 
     /** @param asked the selection of this call, which must be the default */
@@ -119,6 +123,11 @@ public final class Splits extends AbstractList<String> {
     /** Read at most so many splits at once, in all processes together. More can make writes fail. */
     public int maxParallel() {
         return maxParallel;
+    }
+
+    /** Returns for each partition how many offsets the splits leave out, because a transaction is open. */
+    public Map<Integer, Long> heldBack() {
+        return heldBack;
     }
 
     @Override
