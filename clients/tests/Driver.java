@@ -202,6 +202,7 @@ public class Driver {
                 case "read_committed" -> query.readCommitted(value.asBoolean());
                 case "max_wait_ms" -> query.maxWait(Duration.ofMillis(value.asLong()));
                 case "keep_trying" -> query.keepTrying();
+                case "parallel" -> query.parallel(value.asInt());
                 case "split" -> query.split(value.asText());
                 default -> query.cursor(value.textValue());
             };

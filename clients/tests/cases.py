@@ -1152,6 +1152,19 @@ class Splits(WithSplits):
         self.assertEqual([plan["held_back"] for plan in plans], [{"0": 2}, {"0": 2}, {}, {}])
         self.assertEqual([row[2] for row in self.rows_of(plans[0]["texts"])], [*"abc"])
 
+    def test_java_can_read_a_split_in_parallel(self):
+        if self.language != "java":
+            self.skipTest("only the Java client merges splits")
+        self.create()
+        self.write_rows(8, 1)
+        self.proxy.fate = lambda _: PASS
+        (split,) = self.do("splits")["texts"]
+        self.write("later")
+        self.proxy.fate = self.shrink
+
+        self.assertEqual(self.rows({"split": split, "parallel": 4}), self.rows({"limit": 8}, url=URL))
+        self.assertTrue(any("split_bytes" in body for body in self.bodies()[1:]))
+
     def test_split_that_is_missing_gets_a_warning(self):
         if self.language == "java":
             self.skipTest("Java takes no null as a split")
@@ -1199,6 +1212,44 @@ class BeforeSplits(WithSplits):
                 found += rows
 
             self.assertEqual(found, self.rows(query), query)
+
+
+@only_on("server", "chain")
+@unittest.skipUnless("java" in LANGUAGES, "only the Java client merges splits")
+class MergedBeforeSplits(WithSplits):
+    def write_transactions(self):
+        """A marker follows each match, so a split can end at an offset that has no record."""
+        for n in range(8):
+            producer = self.directly("POST", "/producers", {"transactional_id": self.topic})
+            for i, value in enumerate(["rice", f"tea-{n}"]):
+                record = {"partition_id": n % 2, "timestamp": at(2 * n + i), "value": {"type": "STRING", "data": value}}
+                sequence = {"transactional_id": self.topic, "base_sequence": i}
+                self.directly("POST", f"/topics/{self.topic}/records", {**record, **producer, **sequence})
+            self.directly("POST", f"/transactions/{self.topic}:end", {**producer, "committed": True})
+
+    def test_cursor_of_a_parallel_read_goes_on_in_clients_that_do_not_merge(self):
+        self.create(partitions=2)
+        self.write_transactions()
+        self.proxy.fate = self.shrink
+
+        for order in {}, {"newest_first": True}:
+            query = {"search": "tea", **order}
+            whole = self.do("read", url=URL, query=query)
+            matches, seen = {(each["partition"], each["offset"]) for each in whole}, set()
+            self.assertEqual(len(whole), 8)
+            for count in range(2, 10):
+                job = {"language": "java", "with_cursor": True, "take": count, "query": {**query, "parallel": 4}}
+                found, cursor = self.do("read", **job)
+                saved = json.loads(urlsafe_b64decode(cursor + "=="))
+                seen |= {(int(partition), offset) for partition, offset in saved.get("back", saved)["seen"].items()}
+
+                for language in self.language, f"chain_{self.language}":
+                    rest = self.do("read", url=URL, language=language, query={**order, "cursor": cursor})
+                    self.assertEqual([{**each, "cursor": None} for each in found] + rest, whole, (language, count))
+
+            if HOST == "server":
+                self.assertTrue(any(offset % 3 == 2 for _, offset in seen - matches), f"no marker is among {seen}")
+        self.assertEqual(any("split_bytes" in body for body in self.bodies()), HOST == "server")
 
 
 class Tour(Case):

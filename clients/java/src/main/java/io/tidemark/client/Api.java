@@ -4,6 +4,7 @@ import static io.tidemark.client.transport.HttpTransport.CLOCK_ADVICE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tidemark.client.split.SplitApi;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
 import io.tidemark.client.transport.HttpTransport.Answer;
@@ -96,12 +97,6 @@ final class Api {
         return poll(path, FOR_BINARY_ANSWER, body, 0, isAbandoned);
     }
 
-    byte[] poll(String path, Map<String, String> headers, JsonNode body, BooleanSupplier isAbandoned) {
-        Map<String, String> all = new HashMap<>(headers);
-        all.putAll(JSON_BODY);
-        return poll(path, all, body, 0, isAbandoned);
-    }
-
     private byte[] poll(
             String path, Map<String, String> headers, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
         URI uri = URI.create(root + cluster() + path);
@@ -113,7 +108,7 @@ final class Api {
     /** A server lets requests of the lowest priority wait, so that writes keep their places. */
     byte[] pollSplit(String path, JsonNode body, boolean isBinary, BooleanSupplier isAbandoned) {
         Map<String, String> headers = new HashMap<>(isBinary ? FOR_BINARY_ANSWER : JSON_BODY);
-        headers.put("Priority", "u=7");
+        headers.put(SplitApi.PRIORITY, SplitApi.LOWEST_PRIORITY);
         return poll(path, headers, body, 0, isAbandoned);
     }
 

@@ -5,7 +5,6 @@ import io.tidemark.client.split.MergedPage;
 import io.tidemark.client.split.ParallelRead;
 import io.tidemark.client.split.SplitApi;
 import io.tidemark.client.split.SplitRead;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -64,18 +63,15 @@ final class MergedPages implements SplitApi<Fields> {
                 .put(request.nameOfBytes(), request.bytes());
         Optional<Page> binary = Optional.empty();
         if (takesBinary && !request.isPlan()) {
-            binary = BinaryPage.parse(
-                    send(body, Map.of(PRIORITY, LOWEST_PRIORITY, "Accept", "application/octet-stream")));
+            binary = BinaryPage.parse(api.pollSplit(path, body, /* isBinary= */ true, isClosed));
             takesBinary = takesBinary && binary.isPresent();
         }
-        Page page = binary.or(
-                        () -> Page.parse(send(body, request.isPlan() ? Map.of() : Map.of(PRIORITY, LOWEST_PRIORITY))))
+        Page page = binary.or(() -> Page.parse(
+                        request.isPlan()
+                                ? api.poll(path, body, 0, isClosed)
+                                : api.pollSplit(path, body, /* isBinary= */ false, isClosed)))
                 .orElseThrow(api::strangeAnswer);
         return new Answer<>(page.progress(), page.records(), page.length());
-    }
-
-    private byte[] send(ObjectNode body, Map<String, String> headers) {
-        return api.poll(path, headers, body, isClosed);
     }
 
     @Override
