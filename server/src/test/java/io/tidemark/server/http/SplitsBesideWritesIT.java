@@ -3,6 +3,7 @@ package io.tidemark.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.suite.AwkwardRecords;
@@ -54,7 +55,8 @@ final class SplitsBesideWritesIT {
         EmbeddedStore store = EmbeddedStore.inMemory();
         Tidemark setup = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
         AwkwardRecords.createTopic(setup, "read");
-        AwkwardRecords.createTopic(setup, "t");
+
+        TestEnvironment.value(setup.topics().create(new NewTopic("t", Optional.of(3), Map.of())));
         ItemKey head = PartitionHead.key(TestEnvironment.value(setup.topics().describe(new TopicName("read")))
                 .partition(0));
         ItemStore slow = new ForwardingItemStore(store.items()) {
@@ -81,8 +83,10 @@ final class SplitsBesideWritesIT {
                 .toList();
         ConditionWaiter.holds("a split is long", () -> working.get() > 0);
 
-        String record = "{\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(100_000) + "\"}}";
-        HttpAnswer write = server.send("POST", RECORDS, JSON, record.repeat(3));
+        String record =
+                "{\"partition_id\":%d,\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(100_000) + "\"}}";
+        HttpAnswer write =
+                server.send("POST", RECORDS, JSON, record.formatted(0) + record.formatted(1) + record.formatted(2));
 
         assertThat(write.values())
                 .extracting(report -> report.path("error_code").asInt())
