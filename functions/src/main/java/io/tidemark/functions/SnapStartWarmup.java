@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import net.jpountz.lz4.LZ4Factory;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 
 /**
@@ -98,6 +99,7 @@ public final class SnapStartWarmup {
     List<Runnable> steps(String name, ObjectStore objects, ItemStore items) {
         List<Runnable> steps = new ArrayList<>(storeCalls(name, objects, items));
         steps.add(SnapStartWarmup::loadClassesOfTheRuntime);
+        steps.add(SnapStartWarmup::loadNativeLz4);
         steps.add(() -> withConnections(connect -> handler(name, () -> {
             connect.run();
             callEntryPoint(name);
@@ -108,6 +110,15 @@ public final class SnapStartWarmup {
             steps.add(growth::end);
         }
         return steps;
+    }
+
+    /** Kafka's codec takes the native code only if that is loaded already, because Lambda has its own class loader. */
+    private static void loadNativeLz4() {
+        try {
+            var unused = LZ4Factory.nativeInstance();
+        } catch (LinkageError | AssertionError e) {
+            throw new IllegalStateException("the native lz4 does not load, so its batches are read more slowly", e);
+        }
     }
 
     private static void loadClassesOfTheRuntime() {

@@ -205,6 +205,9 @@ class FirstRequestIT {
                         .as("a heap of 100 to 399 MB")
                         .containsPattern("Pause Full .*\\([123]\\d\\dM\\)");
             }
+            assertThat(function.loadedClasses())
+                    .as("lz4 in Java")
+                    .noneMatch(name -> name.contains(".LZ4JavaSafeSafeDecompressor"));
             assertThat(sample.takeTraffic().waits().count())
                     .as("calls to AWS before the snapshot")
                     .isLessThan(10);
