@@ -22,6 +22,8 @@ import io.tidemark.queue.QueueName;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -37,6 +39,10 @@ record WarmupWork(Runnable usual, Runnable rare) {
     private static final String FILTERS = """
             [{"value":{"text":["rare",{"prefix":"a"},{"suffix":"b"},{"wildcard":"c*d"},{"equals-ignore-case":"e"}]}},
              {"key":[{"anything-but":["f"]}],"value":{"id":[7,{"numeric":["<",2]}]},"headers":{"h":[{"exists":true}]}}]""";
+
+    /** Unlike {@link #FILTERS}, this rules records out without parsing them. */
+    private static final String NUMBER_FILTER = """
+            [{"value":{"id":[{"numeric":["<",2]},{"compare":[">",99]}]}}]""";
 
     static WarmupWork of(String handler, WarmupLog log) {
         return switch (handler) {
@@ -141,6 +147,7 @@ record WarmupWork(Runnable usual, Runnable rare) {
         for (String read : List.of(
                 "/records?search=rare&from=" + log.earlyTime(),
                 "/records?order=newest&max_bytes=100000",
+                "/records?filters=" + URLEncoder.encode(NUMBER_FILTER, StandardCharsets.UTF_8),
                 "/histogram?search=rare")) {
             String plan = send(new FetchHandler(log.fresh()), get(topic + read + "&split_bytes=8000&limit=2"));
             JsonNode token = StrictJsonMapper.read(plan).requiredAt("/splits/0/page_token");

@@ -76,7 +76,12 @@ public final class CpuBudget {
     }
 
     public static Duration used() {
-        return Duration.ofNanos(current().map(Meter::read).orElse(0L));
+        return Duration.ofNanos(usedNanos());
+    }
+
+    public static long usedNanos() {
+        Meter meter = METER.get();
+        return meter == null ? 0 : meter.read();
     }
 
     public static boolean isLong() {

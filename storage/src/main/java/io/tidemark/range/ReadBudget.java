@@ -22,6 +22,7 @@ final class ReadBudget {
     private final AtomicLong bytesLeft;
     private final AtomicLong spentBytes = new AtomicLong();
     private final LongConsumer searched;
+    private volatile long allowedAtNanos;
 
     ReadBudget(Clock clock, RequestDeadline deadline, int partitions, Duration time, LongConsumer searched) {
         this.clock = clock;
@@ -55,7 +56,15 @@ final class ReadBudget {
 
     /** Returns whether to stop even within bytes that are downloaded. A slow store alone is no reason for that. */
     boolean isOutOfCpuTime() {
-        return CpuBudget.isLong() && (CpuBudget.isUsedUp() || isLate());
+        // Each record asks, and clocks are slow to read. The CPU time moves about once in a millisecond.
+        long usedNanos = CpuBudget.usedNanos();
+        if (usedNanos != allowedAtNanos) {
+            if (CpuBudget.isLong() && (CpuBudget.isUsedUp() || isLate())) {
+                return true;
+            }
+            allowedAtNanos = usedNanos;
+        }
+        return false;
     }
 
     /** Returns whether to test no further record. */

@@ -14,6 +14,11 @@ public final class TwoWaySearch implements Predicate<Bytes> {
     private static final long LOW_BITS = 0x0101010101010101L;
     private static final long HIGH_BITS = 0x8080808080808080L;
 
+    static {
+        // If the quick compiler meets a use of the handle that has never run, it makes a slow call of it for ever.
+        long unused = wordAt(new byte[Long.BYTES], 0);
+    }
+
     private final Bytes part;
     private final int cut;
     private final boolean isPeriodic;
@@ -81,11 +86,8 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         long ends = LOW_BITS * (end & 0xff);
         int at = from;
         for (; at <= last - Long.BYTES; at += Long.BYTES) {
-            long differences = (long) WORDS.get(data, at) ^ begins;
-            if (distance > 0) {
-                differences |= (long) WORDS.get(data, at + distance) ^ ends;
-            }
-            if (((differences - LOW_BITS) & ~differences & HIGH_BITS) != 0) {
+            long differences = wordAt(data, at) ^ begins;
+            if (hasZeroByte(differences) && hasZeroByte(differences | (wordAt(data, at + distance) ^ ends))) {
                 break;
             }
         }
@@ -93,6 +95,14 @@ public final class TwoWaySearch implements Predicate<Bytes> {
             at++;
         }
         return at;
+    }
+
+    private static long wordAt(byte[] data, int at) {
+        return (long) WORDS.get(data, at);
+    }
+
+    private static boolean hasZeroByte(long word) {
+        return ((word - LOW_BITS) & ~word & HIGH_BITS) != 0;
     }
 
     /** The sign is 1 for the usual order of bytes, and -1 for the reverse order. */
