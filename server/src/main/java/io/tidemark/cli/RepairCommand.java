@@ -112,7 +112,7 @@ final class RepairCommand implements Callable<Integer> {
         if (!allowed.isEmpty() || clearsFiles) {
             out.flush();
             confirmation.requireAlways(() -> RepairText.question(allowed), "Nothing was changed.");
-            try (ItemAndObjectStores stores = ItemAndObjectStores.open(location, environment)) {
+            try (ItemAndObjectStores stores = openForWriting(location)) {
                 repair(stores, old, allowed, start);
                 if (clearsFiles) {
                     deleteDamagedObjects(stores, survey.topics());
@@ -132,6 +132,16 @@ final class RepairCommand implements Callable<Integer> {
                 ? ExitCode.OK
                 : fail(RepairText.count(survey.problems().size(), "partition")
                         + " with missing or damaged items. `tidemark audit` says what to do.");
+    }
+
+    /** A damaged directory would log the advice to run this command. */
+    private ItemAndObjectStores openForWriting(StorageBackend location) throws StartupException {
+        LoggingSetup.turnOff();
+        try {
+            return ItemAndObjectStores.open(location, environment);
+        } finally {
+            LoggingSetup.setLevel(LogLevel.ERROR);
+        }
     }
 
     private void repair(ItemAndObjectStores stores, Optional<ItemStore> old, List<RepairPlan> plans, Instant start) {

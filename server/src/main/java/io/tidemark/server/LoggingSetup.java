@@ -35,6 +35,11 @@ public final class LoggingSetup {
         CHANGES.setLevel(level == LogLevel.WARN ? Level.INFO : level.level());
     }
 
+    /** Turns off the log of Tidemark's own classes, until the next {@link #setLevel}. */
+    public static void turnOff() {
+        OURS.setLevel(Level.OFF);
+    }
+
     /** Sets the format of log lines. Must be called before the first line is logged. */
     public static void formatLines() {
         System.setProperty("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL%1$tz %4$s %3$s %5$s%6$s%n");

@@ -4,28 +4,41 @@ import static io.tidemark.repair.RestorableLog.LARGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.compaction.SegmentSwapper;
+import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.OpenTransactions;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.maintenance.MergeCommit;
 import io.tidemark.partition.BatchByteRange;
+import io.tidemark.partition.LogIterator;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.record.StoredBatch;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +48,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ResourceLock(SilencedLogger.LOCK)
 final class LogRepairTest {
@@ -375,6 +389,77 @@ final class LogRepairTest {
         live.repair(ALONE);
 
         assertThat(live.offsets()).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void committedSwapSavesTheFirstRecordsOfItsLostSegments() {
+        for (int segment = 0; segment < 2; segment++) {
+            live.append(10, "k");
+            live.merge();
+        }
+        ItemStore items = live.env.items();
+        List<LogSegment> segments = new ArrayList<>();
+        LogIterator.ofSegments(items, live.partition, 0, 2).forEachRemaining(segments::add);
+        ItemStore stopping = live.env.items(
+                new FaultInjector().fail(call -> call.isWrite() && call.key().contains("S#")));
+        SegmentSwapper join = SegmentSwapper.open(stopping, live.env.objects(), live.environment(), live.partition);
+        assertThatThrownBy(() -> join.swap(segments, join.copy(segments, 0), join.state()))
+                .isInstanceOf(StoreUnavailableException.class);
+        live.lose(0);
+
+        assertThat(live.repair(ALONE)).hasSize(1);
+
+        assertThat(live.offsets()).containsExactly(0L, 1L);
+    }
+
+    /** Without a new epoch, only the abort or the head shows that the producer has begun another transaction. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void commitIsRebuiltBeforeTheNextTransactionOfTheSameEpoch(boolean nextAborts) {
+        ProducerEpoch producer = new ProducerEpoch(7, (short) 0);
+        MarkerPlanner planner = new MarkerPlanner(
+                live.env.items(),
+                live.partition,
+                nextAborts ? live.head() : withOpenTransaction(TransactionWritingProcess.numbered(producer), 3));
+        // The abort of another producer has the first lost offset.
+        live.env
+                .items()
+                .put(AbortedTransaction.key(live.partition, 1), new AbortedTransaction(1, 8, 0, 0).encode(), List.of());
+        if (nextAborts) {
+            live.env
+                    .items()
+                    .put(
+                            AbortedTransaction.key(live.partition, 9),
+                            new AbortedTransaction(9, 7, 3, 0).encode(),
+                            List.of());
+        }
+        Bytes batch = BatchWriter.write(
+                List.of(record(1, 1)),
+                CompressionCodec.UNCOMPRESSED,
+                Optional.of(new ProducerIdAndSequence(7, (short) 0, 0)),
+                true);
+
+        planner.add(StoredBatch.at(0, batch));
+        planner.addGap(1, 2);
+        planner.add(StoredBatch.at(3, batch));
+
+        assertThat(planner.finish())
+                .hasSize(1)
+                .extractingByKey(2L)
+                .extracting(TransactionMarker::result)
+                .isEqualTo(TransactionResult.COMMIT);
+    }
+
+    private PartitionHead withOpenTransaction(ProducerAndTransactionNumber transaction, long firstOffset) {
+        PartitionHead head = live.head();
+        return new PartitionHead(
+                head.offsets(),
+                head.tail(),
+                head.timeIndex(),
+                head.fencing(),
+                0,
+                Map.of(),
+                new OpenTransactions(Map.of(transaction, firstOffset), Map.of()));
     }
 
     @Test
