@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +42,7 @@ final class SplitsBesideWritesIT {
             new ServerApiHost(HttpCapacity.ofHeap(192L << 20, Duration.ofDays(1)), List.of());
     private final ExecutorService callers = Executors.newCachedThreadPool();
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    private final AtomicBoolean hasAskedForAPlace = new AtomicBoolean();
     private final AtomicInteger working = new AtomicInteger();
 
     @AfterEach
@@ -55,7 +57,6 @@ final class SplitsBesideWritesIT {
         EmbeddedStore store = EmbeddedStore.inMemory();
         Tidemark setup = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
         AwkwardRecords.createTopic(setup, "read");
-
         TestEnvironment.value(setup.topics().create(new NewTopic("t", Optional.of(3), Map.of())));
         ItemKey head = PartitionHead.key(TestEnvironment.value(setup.topics().describe(new TopicName("read")))
                 .partition(0));
@@ -63,7 +64,10 @@ final class SplitsBesideWritesIT {
             @Override
             public Optional<Item> get(ItemKey key) {
                 CpuBudget.charge(Duration.ofSeconds(1));
-                if (key.equals(head) && !CpuBudget.isUsedUp()) {
+                if (key.sortKey().equals("t")) {
+                    CpuBudget.requirePlace();
+                    hasAskedForAPlace.set(true);
+                } else if (key.equals(head) && !CpuBudget.isUsedUp()) {
                     working.incrementAndGet();
                     end.join();
                 }
@@ -91,6 +95,7 @@ final class SplitsBesideWritesIT {
         assertThat(write.values())
                 .extracting(report -> report.path("error_code").asInt())
                 .containsExactly(200, 200, 200);
+        assertThat(hasAskedForAPlace).isTrue();
         assertThat(working).hasValue(1);
         end.complete(true);
         assertThat(splits)
