@@ -218,6 +218,15 @@ final class MergePagesStep {
             // The merge has left out deleted batches, so no trim will follow that forgets their aborts.
             new DeleteObsoletePagesAndSegmentsStep(items)
                     .removeAbortedTransactions(job.partition(), head.get().offsets());
+            // Nor will any item show that the largest timestamp is gone, after which later pages get no index entry.
+            long largestMs = head.get().timeIndex().maxTimestampMs();
+            if (plan.pages().get(0).maxTimestampMs() >= largestMs
+                    && segment.maxTimestampMs() < largestMs
+                    && new RebuildTimeIndexStep(items, environment.clock(), /* isRequested= */ true)
+                                    .run(job.with(head.get()))
+                            instanceof MaintenanceStepResult.Done rebuilt) {
+                return rebuilt;
+            }
         }
         return new MaintenanceStepResult.Done(head.get(), true);
     }

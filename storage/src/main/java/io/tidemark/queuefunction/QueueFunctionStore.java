@@ -17,7 +17,6 @@ import io.tidemark.topic.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -68,23 +67,21 @@ record QueueFunctionStore(ItemStore items, RuntimeEnvironment environment) {
      */
     Optional<QueueFunctionItem> change(QueueFunctionItem seen, UnaryOperator<QueueFunction> change) {
         // An old item is no sign of other writers, so no pause follows its conflict.
-        AtomicReference<Optional<QueueFunctionItem>> result = new AtomicReference<>(tryChange(seen, change));
-        boolean isDone = result.get().isPresent()
-                || ConflictRetry.succeeds(environment, MAX_ATTEMPTS - 1, () -> {
+        return tryChange(seen, change)
+                .map(Optional::of)
+                .or(() -> ConflictRetry.run(environment, MAX_ATTEMPTS - 1, () -> {
                     Optional<QueueFunctionItem> stored = items.get(seen.key())
                             .map(item -> QueueFunctionItem.decode(seen.key(), item))
                             .filter(item ->
                                     item.function().queueId() == seen.function().queueId());
-                    result.set(stored.flatMap(item -> tryChange(item, change)));
-                    return stored.isEmpty() || result.get().isPresent();
-                });
-        if (!isDone) {
-            throw new StoreUnavailableException(
-                    StoreUnavailableException.Effect.NONE,
-                    StoreUnavailableException.Kind.THROTTLED,
-                    "too many processes change the function of the queue " + seen.group());
-        }
-        return result.get();
+                    return stored.isEmpty()
+                            ? Optional.of(stored)
+                            : tryChange(stored.get(), change).map(Optional::of);
+                }))
+                .orElseThrow(() -> new StoreUnavailableException(
+                        StoreUnavailableException.Effect.NONE,
+                        StoreUnavailableException.Kind.THROTTLED,
+                        "too many processes change the function of the queue " + seen.group()));
     }
 
     /** Returns empty after a conflict. */

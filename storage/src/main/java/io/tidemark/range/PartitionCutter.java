@@ -76,7 +76,7 @@ final class PartitionCutter {
     }
 
     private static double bytesPerOffset(PartitionHead head) {
-        return Math.max(1.0, head.sizeBytes())
+        return (double) Math.max(1, head.sizeBytes())
                 / Math.max(1, head.offsets().high() - head.offsets().low());
     }
 
@@ -97,8 +97,9 @@ final class PartitionCutter {
 
     /** Returns the smallest timestamp of the range at which it has stopped, if that range is wanted. */
     private long list(Offsets stored, int maxPieces, BooleanSupplier hasTime) {
-        long expectedRecords =
-                1 + (long) Math.min(stored.count(), (maxPieces + 1.0) * splitBytes / bytesPerOffset(snapshot.head()));
+        long expectedRecords = 1
+                + (long) Math.min(
+                        (double) stored.count(), (maxPieces + 1.0) * splitBytes / bytesPerOffset(snapshot.head()));
         QueryingIterator<BatchByteRange> listing = stored.isBackward()
                 ? snapshot.batchRangesBackwards(stored.from(), stored.end(), expectedRecords)
                 : snapshot.batchRangesWithReadAhead(stored.from(), 0, expectedRecords);

@@ -41,6 +41,18 @@ final class MissingObjectTest {
                 .contains("KAFKA_STORAGE_ERROR", "tidemark repair");
     }
 
+    @Test
+    void mergeThatLeavesOutTheLargestTimestampRebuildsTheIndex() {
+        log.append("k=v@4000000000000");
+        log.append("k=v@10");
+        log.deleteBefore(1);
+
+        log.merge();
+
+        assertThat(log.head(log.partition).timeIndex().maxTimestampMs()).isEqualTo(10);
+        log.assertConsistent("after the merge");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 40})
     void mergeNeedsNothingBelowTheLogStart(int batches) {

@@ -95,7 +95,7 @@ class FilterShortcutTest {
         SeededTestRunner.forEach(150, 1_500, seed -> {
             RandomFilterCase random = new RandomFilterCase(seed);
             String pattern = random.pattern();
-            DecimalMark mark = DecimalMark.values()[(int) Math.floorMod(seed, 3L)];
+            DecimalMark mark = List.of(DecimalMark.values()).get((int) Math.floorMod(seed, 3L));
             EventFilter.RecordTest quick = compile(pattern, mark, /* takesShortcut= */ true);
             EventFilter.RecordTest parsing = compile(pattern, mark, /* takesShortcut= */ false);
             FilterShortcut shortcut = shortcut(pattern, mark);
@@ -116,7 +116,7 @@ class FilterShortcutTest {
         if (verdicts.values().stream().mapToInt(Integer::intValue).sum() >= 30_000) {
             assertThat(verdicts.get(Verdict.YES)).isGreaterThan(1_000);
             assertThat(verdicts.get(Verdict.UNCOMPARED)).isGreaterThan(100);
-            assertThat(ruledOut).hasValueGreaterThan(verdicts.get(Verdict.NO) / 3);
+            assertThat(ruledOut).hasValueGreaterThan(verdicts.getOrDefault(Verdict.NO, 0) / 3);
         }
     }
 

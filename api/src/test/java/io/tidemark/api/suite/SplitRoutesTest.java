@@ -26,7 +26,7 @@ abstract class SplitRoutesTest {
     void produceSixBatches() {
         api.post(TOPICS, "{\"topic_name\":\"orders\",\"partitions_count\":2}");
         for (int i = 0; i < 6; i++) {
-            produce(i % 2, 10 * (i + 1));
+            produce(i % 2, 10L * (i + 1));
         }
     }
 
