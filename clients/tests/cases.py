@@ -1736,7 +1736,7 @@ class OneLanguage(Case):
     def test_forked_processes_share_a_topic_and_pass_on_its_errors(self):
         self.run_program("python", os.path.join(os.path.dirname(os.path.abspath(__file__)), "forks.py"))
 
-    def test_many_threads_share_their_connections_and_certificates(self):
+    def test_many_threads_share_their_certificates(self):
         self.run_program("python", os.path.join(os.path.dirname(os.path.abspath(__file__)), "threads.py"))
 
     def test_objects_that_json_would_empty_are_refused(self):
