@@ -5278,7 +5278,7 @@ components:
     MaxParallel:
       description: |
         How many splits of this read a caller should send at once. A plan has it. So has a page, or the histogram of a search,
-        that goes on, unless it has caught up or has used the key index.
+        that goes on, unless it has caught up, has used the key index, or has met a damaged batch.
       type: integer
       format: int32
       minimum: 1

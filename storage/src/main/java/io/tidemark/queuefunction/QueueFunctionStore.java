@@ -68,20 +68,22 @@ record QueueFunctionStore(ItemStore items, RuntimeEnvironment environment) {
     Optional<QueueFunctionItem> change(QueueFunctionItem seen, UnaryOperator<QueueFunction> change) {
         // An old item is no sign of other writers, so no pause follows its conflict.
         return tryChange(seen, change)
-                .map(Optional::of)
+                .map(List::of)
                 .or(() -> ConflictRetry.run(environment, MAX_ATTEMPTS - 1, () -> {
                     Optional<QueueFunctionItem> stored = items.get(seen.key())
                             .map(item -> QueueFunctionItem.decode(seen.key(), item))
                             .filter(item ->
                                     item.function().queueId() == seen.function().queueId());
                     return stored.isEmpty()
-                            ? Optional.of(stored)
-                            : tryChange(stored.get(), change).map(Optional::of);
+                            ? Optional.of(List.<QueueFunctionItem>of())
+                            : tryChange(stored.get(), change).map(List::of);
                 }))
                 .orElseThrow(() -> new StoreUnavailableException(
                         StoreUnavailableException.Effect.NONE,
                         StoreUnavailableException.Kind.THROTTLED,
-                        "too many processes change the function of the queue " + seen.group()));
+                        "too many processes change the function of the queue " + seen.group()))
+                .stream()
+                .findFirst();
     }
 
     /** Returns empty after a conflict. */

@@ -107,6 +107,10 @@ final class PageCollector {
         enqueue(scanner);
     }
 
+    boolean hasMetDamage() {
+        return damage.isPresent();
+    }
+
     Forecast.Filled filled() {
         return new Forecast.Filled(records.size(), sizeBytes);
     }

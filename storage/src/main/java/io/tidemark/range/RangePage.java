@@ -18,8 +18,8 @@ import java.util.OptionalLong;
  *     and has no records.
  * @param start only on the first page of a read, and if it follows, on the page after one that has caught up
  * @param uncompared of the records that this page has passed. The sum of all pages has each record once.
- * @param readBytes the stored bytes that the page has read. Empty if it has caught up or has used the key index, because the
- *     rest of such a read gains nothing from splits.
+ * @param readBytes the stored bytes that the page has read. Empty if it has caught up, has used the key index or has met
+ *     damage, because the rest of such a read is not for splits.
  */
 public record RangePage(
         List<RangeRecord> records,

@@ -177,7 +177,8 @@ final class RangeReader {
                 records.isEmpty() && !caughtUp.isEmpty() ? pause() : Duration.ZERO,
                 start,
                 scanners.stream().map(PartitionScanner::uncompared).reduce(Uncompared.NONE, Uncompared::plus),
-                cursors.stream().allMatch(PartitionCursor::isFinished)
+                // Splits would not know that a damaged partition has already had its turn.
+                cursors.stream().allMatch(PartitionCursor::isFinished) || collector.hasMetDamage()
                         ? OptionalLong.empty()
                         : snapshots.readBytes(query, budget));
     }

@@ -118,10 +118,11 @@ final class CursorFile implements AutoCloseable {
         return new CommandFailure("The cursor file " + typed + " cannot be used: " + reason + ".");
     }
 
+    /** The lock file stays. If it were deleted, two commands could each lock another file of that name. */
     @Override
     public void close() {
-        try (lock) {
-            Files.deleteIfExists(sibling(".lock"));
+        try {
+            lock.close();
         } catch (IOException e) {
             throw failure(e);
         }

@@ -183,6 +183,7 @@ public final class HistogramCommand implements Runnable {
                         times.zone().getId()))
                 .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
         String path = range.source.path() + "/histogram";
+        int maxParallel = parallel.requests;
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             while (true) {
                 ApiClient client = query.containsKey("page_token") ? api.patient() : api;
@@ -198,15 +199,19 @@ public final class HistogramCommand implements Runnable {
                     KeyIndexHint.afterLongScan(api, range.source, conditions)
                             .ifPresent(spec.commandLine().getErr()::println);
                 }
-                if (SplitRead.isWorthIt(histogram, 0, Long.MAX_VALUE, parallel.requests)) {
+                if (SplitRead.isWorthIt(histogram, 0, Long.MAX_VALUE, maxParallel)) {
                     SplitProgress bytes =
                             new SplitProgress(progress, spec.commandLine().getErr());
-                    return new HistogramSplits(api.withoutRetries(), path, query)
+                    Optional<JsonNode> counted = new HistogramSplits(api.withoutRetries(), path, query)
                             .count(
                                     histogram,
                                     parallel.requests,
                                     (sum, now) -> progress.show(() -> "counting: " + (total(histogram) + total(sum))
                                             + " records" + bytes.describe(now.get())));
+                    if (counted.isPresent()) {
+                        return counted.get();
+                    }
+                    maxParallel = 1;
                 }
                 query.put("page_token", histogram.path("next_page_token").asText());
                 progress.show(() -> "counting: " + total(histogram) + " records");

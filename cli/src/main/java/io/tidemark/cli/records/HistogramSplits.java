@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiOutage;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.client.split.MergedPage;
 import io.tidemark.client.split.ParallelRead;
 import io.tidemark.client.split.SplitApi;
@@ -12,6 +14,7 @@ import io.tidemark.client.split.SplitScheduler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -22,12 +25,13 @@ import java.util.function.Supplier;
  */
 record HistogramSplits(ApiClient api, String path, Map<String, String> query) implements SplitApi<ReadRecord> {
     /**
-     * Returns the answer that the chain would end with.
+     * Returns the answer that the chain would end with; empty if the caller must go on with the chain.
      *
      * @param first an answer that offers splits
      * @param listener gets the counts so far, several times a second
      */
-    JsonNode count(JsonNode first, int maxParallel, BiConsumer<JsonNode, Supplier<SplitScheduler.Progress>> listener) {
+    Optional<JsonNode> count(
+            JsonNode first, int maxParallel, BiConsumer<JsonNode, Supplier<SplitScheduler.Progress>> listener) {
         ObjectNode sum = first.<ObjectNode>deepCopy().retain("data");
         sum.path("data")
                 .forEach(bucket -> ((ObjectNode) bucket).put("at_least", 0L).put("at_most", 0L));
@@ -43,9 +47,14 @@ record HistogramSplits(ApiClient api, String path, Map<String, String> query) im
                 page = splits.next(Long.MAX_VALUE);
                 page.lastAnswers().forEach(answer -> add(answer, sum));
                 if (page.isLast()) {
-                    return sum;
+                    return Optional.of(sum);
                 }
             }
+        } catch (ApiRefusal e) {
+            if (Trouble.of(e, /* isTemporary= */ false) != Trouble.OLDER_API) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 
@@ -89,6 +98,8 @@ record HistogramSplits(ApiClient api, String path, Map<String, String> query) im
     /** A histogram with a damaged batch has no part that could be shown. */
     @Override
     public Trouble troubleOf(RuntimeException failure) {
-        return ParallelOption.troubleOf(failure) == Trouble.TEMPORARY ? Trouble.TEMPORARY : Trouble.FINAL;
+        return Trouble.of(failure, failure instanceof ApiOutage) == Trouble.TEMPORARY
+                ? Trouble.TEMPORARY
+                : Trouble.FINAL;
     }
 }

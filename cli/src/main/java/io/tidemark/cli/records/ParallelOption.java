@@ -1,8 +1,5 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.client.ApiOutage;
-import io.tidemark.cli.client.ApiRefusal;
-import io.tidemark.client.split.SplitApi.Trouble;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -24,12 +21,5 @@ final class ParallelOption {
         if (requests < 1) {
             throw new ParameterException(spec.commandLine(), "--parallel must be 1 or more");
         }
-    }
-
-    static Trouble troubleOf(RuntimeException failure) {
-        if (failure instanceof ApiOutage) {
-            return Trouble.TEMPORARY;
-        }
-        return failure instanceof ApiRefusal refusal ? Trouble.ofRefusal(refusal::is) : Trouble.FINAL;
     }
 }

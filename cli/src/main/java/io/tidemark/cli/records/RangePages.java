@@ -1,8 +1,12 @@
 package io.tidemark.cli.records;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiOutage;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.client.split.MergedPage;
 import io.tidemark.client.split.ParallelRead;
@@ -10,6 +14,8 @@ import io.tidemark.client.split.SplitApi;
 import io.tidemark.client.split.SplitRead;
 import io.tidemark.client.split.SplitScheduler;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -24,11 +30,19 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
     private final ApiClient api;
     private final ApiClient apiForSplits;
     private final Selection selection;
-    private final int maxParallel;
+    private final boolean isBackward;
+
+    /** For each partition, the last offset of those that the token gives again, although they are passed. */
+    private final Map<Integer, Long> seen;
+
+    private int maxParallel;
 
     private CompletableFuture<RecordPage> nextOfChain = new CompletableFuture<>();
     private Optional<ParallelRead<ReadRecord>> splits = Optional.empty();
     private Map<Integer, Long> passed = Map.of();
+    private String splitToken = "";
+    private long uncomparedInSplits;
+    private boolean hasSkipped;
 
     /**
      * What to read.
@@ -37,9 +51,16 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
      * @param isRaw whether only the bytes of keys and values are needed
      */
     record Selection(
-            SourceOptions source, ObjectNode query, TextFilter filter, ConditionOptions conditions, boolean isRaw) {}
+            SourceOptions source, ObjectNode query, TextFilter filter, ConditionOptions conditions, boolean isRaw) {
+        boolean isBackward() {
+            return query.path("order").asText().equalsIgnoreCase("newest");
+        }
+    }
 
-    RangePages(ApiClient api, Selection selection, int maxParallel) {
+    /** @param seen the last offsets that earlier runs have passed */
+    RangePages(ApiClient api, Selection selection, Map<Integer, Long> seen, int maxParallel) {
+        this.seen = new HashMap<>(seen);
+        this.isBackward = selection.isBackward();
         this.api = api;
         this.apiForSplits = api.withoutRetries();
         this.selection = selection;
@@ -53,18 +74,57 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
         nextOfChain = CompletableFuture.completedFuture(read(api, query, wanted));
     }
 
-    /** Returns the page that was asked for. */
+    /** Returns the page that was asked for, without the records and losses that were passed before. */
     RecordPage take(long wanted) {
-        if (splits.isEmpty()) {
-            passed = Map.of();
-            return CommandFailure.await(nextOfChain);
+        passed = Map.of();
+        boolean isMerged = isSplit();
+        RecordPage page = isMerged ? merge(wanted) : CommandFailure.await(nextOfChain);
+        List<ReadRecord> unseen = page.records().stream()
+                .filter(record -> record.offset() >= unseenFrom(record.partition())
+                        && record.offset() < unseenTo(record.partition()))
+                .toList();
+        hasSkipped = unseen.size() < page.records().size();
+        for (JsonNode loss : page.fields().path("lost")) {
+            int partition = loss.path("partition_id").asInt();
+            ((ObjectNode) loss)
+                    .put("from_offset", Math.max(loss.path("from_offset").asLong(), unseenFrom(partition)))
+                    .put("to_offset", Math.min(loss.path("to_offset").asLong(), unseenTo(partition)));
         }
-        MergedPage<ReadRecord> page = splits.get().next(wanted);
-        passed = page.passed();
-        if (page.isLast()) {
+        if (isMerged) {
+            unseen.forEach(record -> seen.put(record.partition(), record.offset()));
+            passed.forEach((partition, offset) -> seen.merge(partition, offset, isBackward ? Math::min : Math::max));
+        }
+        return new RecordPage(unseen, page.fields(), page.length());
+    }
+
+    private long unseenFrom(int partition) {
+        return isBackward ? 0 : seen.getOrDefault(partition, -1L) + 1;
+    }
+
+    private long unseenTo(int partition) {
+        return isBackward ? seen.getOrDefault(partition, Long.MAX_VALUE) : Long.MAX_VALUE;
+    }
+
+    private RecordPage merge(long wanted) {
+        try {
+            MergedPage<ReadRecord> page = splits.orElseThrow().next(wanted);
+            passed = page.passed();
+            uncomparedInSplits += page.fields().at("/uncompared/count").asLong();
+            if (page.isLast()) {
+                close();
+            }
+            return new RecordPage(page.records(), page.fields(), 0);
+        } catch (ApiRefusal e) {
+            if (troubleOf(e) != Trouble.OLDER_API) {
+                throw e;
+            }
+            // The chain goes on where the splits began, and counts their records again.
             close();
+            maxParallel = 1;
+            ObjectNode fields = JsonNodeFactory.instance.objectNode().put("next_page_token", splitToken);
+            fields.putObject("uncompared").put("count", -uncomparedInSplits);
+            return new RecordPage(List.of(), fields, 0);
         }
-        return new RecordPage(page.records(), page.fields(), 0);
     }
 
     /** Returns the offsets up to which the last page has come, also where it has no record. */
@@ -72,15 +132,13 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
         return passed;
     }
 
-    /**
-     * Asks for what follows a page that has a token. The next page of a chain is then on its way while this one is printed.
-     *
-     * @param seen the last offsets that an earlier run has passed
-     */
-    void askAfter(RecordPage page, long wanted, Duration pause, Map<Integer, Long> seen) {
+    /** Asks for what follows a page that has a token. The next page of a chain is then on its way while this one is printed. */
+    void askAfter(RecordPage page, long left, Duration pause) {
         if (splits.isPresent()) {
             return;
         }
+        // Small pages would take long to pass what was printed before.
+        long wanted = hasSkipped ? Long.MAX_VALUE : left;
         if (SplitRead.isWorthIt(page.fields(), page.records().size(), wanted, maxParallel)) {
             SplitRead read = new SplitRead(
                     SplitRead.Kind.valueOf(
@@ -90,6 +148,8 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
                     answerOf(page),
                     seen,
                     maxParallel);
+            splitToken = page.fields().path("next_page_token").asText();
+            uncomparedInSplits = 0;
             splits = Optional.of(new ParallelRead<>(this, read, wanted));
             return;
         }
@@ -115,10 +175,11 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
 
     private RecordPage read(ApiClient client, ObjectNode query, long wanted) {
         long limit = Math.min(wanted, PAGE_RECORDS);
-        return read(
-                query,
-                limit,
-                call -> selection.isRaw() ? RecordPage.readRaw(client, call) : RecordPage.parse(client.bytes(call)));
+        return read(query, limit, call -> page(client, call));
+    }
+
+    private RecordPage page(ApiClient client, ApiCall call) {
+        return selection.isRaw() ? RecordPage.readRaw(client, call) : RecordPage.parse(client.bytes(call));
     }
 
     private RecordPage read(ObjectNode query, long limit, Function<ApiCall, RecordPage> send) {
@@ -139,15 +200,12 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
                 .deepCopy()
                 .put("page_token", request.token())
                 .put(request.nameOfBytes(), request.bytes());
-        return answerOf(read(request.follows() ? query : query.without("follow"), request.limit(), call -> {
-            if (request.isPlan()) {
-                return RecordPage.parse(apiForSplits.bytes(call));
-            }
-            ApiCall split = call.withHeader(PRIORITY, LOWEST_PRIORITY);
-            return selection.isRaw()
-                    ? RecordPage.readRaw(apiForSplits, split)
-                    : RecordPage.parse(apiForSplits.bytes(split));
-        }));
+        return answerOf(read(
+                request.follows() ? query : query.without("follow"),
+                request.limit(),
+                call -> request.isPlan()
+                        ? RecordPage.parse(apiForSplits.bytes(call))
+                        : page(apiForSplits, call.withHeader(PRIORITY, LOWEST_PRIORITY))));
     }
 
     private static Answer<ReadRecord> answerOf(RecordPage page) {
@@ -156,7 +214,7 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
 
     @Override
     public Trouble troubleOf(RuntimeException failure) {
-        return ParallelOption.troubleOf(failure);
+        return Trouble.of(failure, failure instanceof ApiOutage);
     }
 
     @Override

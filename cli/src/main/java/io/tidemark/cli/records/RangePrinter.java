@@ -25,10 +25,6 @@ final class RangePrinter {
     private final HeldBackWarning heldBack;
     private final Optional<ReadPlace> place;
     private final PrintWriter err;
-    private final boolean isBackward;
-
-    /** The last offsets that earlier runs have passed. */
-    private final Map<Integer, Long> seen;
 
     private Optional<ReadRecord> previous = Optional.empty();
     private boolean hasGaps;
@@ -49,8 +45,6 @@ final class RangePrinter {
         this.heldBack = heldBack;
         this.place = place;
         this.err = selection.conditions().spec.commandLine().getErr();
-        this.isBackward = selection.query().path("order").asText().equalsIgnoreCase("newest");
-        this.seen = place.map(ReadPlace::seenBefore).orElse(Map.of());
     }
 
     /** Returns whether records are missing in the output. */
@@ -64,20 +58,18 @@ final class RangePrinter {
      * @param follows whether to go on after the present end
      */
     long print(Optional<String> firstToken, long limit, boolean follows, int maxParallel) {
-        boolean knowsTheEnd = place.map(ReadPlace::isCaughtUp).orElse(true);
+        boolean knowsTheEnd = place.map(ReadPlace::endsAtNextEnd).orElse(true);
         UncomparedWarning uncompared = new UncomparedWarning(selection.conditions());
         long count = 0;
         try (Progress progress = new Progress(err);
-                RangePages pages = new RangePages(api, selection, maxParallel)) {
+                RangePages pages = new RangePages(
+                        api, selection, place.map(ReadPlace::seenBefore).orElse(Map.of()), maxParallel)) {
             SplitProgress bytes = new SplitProgress(progress, err);
             pages.begin(place.flatMap(ReadPlace::token).or(() -> firstToken), limit);
             for (boolean goesOn = true; goesOn; ) {
                 RecordPage page = pages.take(limit - count);
-                List<ReadRecord> unseen = page.records().stream()
-                        .filter(record ->
-                                seen.isEmpty() || record.offset() > seen.getOrDefault(record.partition(), -1L))
-                        .toList();
-                List<ReadRecord> records = unseen.stream().limit(limit - count).toList();
+                List<ReadRecord> records =
+                        page.records().stream().limit(limit - count).toList();
                 long read = count += records.size();
                 boolean isCaughtUp = page.fields().path("caught_up").asBoolean();
                 goesOn = page.fields().has("next_page_token")
@@ -85,9 +77,7 @@ final class RangePrinter {
                         && (follows || !isCaughtUp || !knowsTheEnd);
                 knowsTheEnd |= isCaughtUp;
                 if (goesOn) {
-                    // Small pages would take long to pass what an earlier run has printed.
-                    long wanted = unseen.size() < page.records().size() ? Long.MAX_VALUE : limit - read;
-                    pages.askAfter(page, wanted, isCaughtUp && follows ? POLL_PAUSE : Duration.ZERO, seen);
+                    pages.askAfter(page, limit - read, isCaughtUp && follows ? POLL_PAUSE : Duration.ZERO);
                 }
                 progress.clear();
                 uncompared.add(page.fields());
@@ -99,7 +89,11 @@ final class RangePrinter {
                 Runnable print = () -> print(page.fields(), records);
                 place.ifPresentOrElse(
                         saved -> saved.move(
-                                page.fields(), records, records.size() == unseen.size(), pages.passed(), print),
+                                page.fields(),
+                                records,
+                                records.size() == page.records().size(),
+                                pages.passed(),
+                                print),
                         print);
                 if (!hasScannedLong && goesOn && !isCaughtUp && records.size() < RangePages.PAGE_RECORDS) {
                     hasScannedLong = true;
@@ -112,7 +106,7 @@ final class RangePrinter {
                 }
             }
             progress.clear();
-            if (isBackward && limit == 1) {
+            if (selection.isBackward() && limit == 1) {
                 previous.flatMap(answer -> newerBefore(answer, pages)).ifPresent(this::warnIfTimeRises);
             }
         } finally {
@@ -124,7 +118,7 @@ final class RangePrinter {
     private void print(JsonNode page, List<ReadRecord> records) {
         printer.print(records);
         reportGaps(page, records);
-        if (isBackward) {
+        if (selection.isBackward()) {
             records.forEach(this::warnIfTimeRises);
         }
     }
@@ -163,11 +157,9 @@ final class RangePrinter {
     private void reportGaps(JsonNode page, List<ReadRecord> records) {
         List<String> found = new ArrayList<>();
         for (JsonNode lost : page.path("lost")) {
-            int partition = lost.path("partition_id").asInt();
-            long from = Math.max(lost.path("from_offset").asLong(), seen.getOrDefault(partition, -1L) + 1);
-            if (from < lost.path("to_offset").asLong()) {
-                found.add("partition " + partition + ": the offsets from " + from + " to " + lost.path("to_offset")
-                        + " were deleted during the read");
+            if (lost.path("from_offset").asLong() < lost.path("to_offset").asLong()) {
+                found.add("partition " + lost.path("partition_id") + ": the offsets from " + lost.path("from_offset")
+                        + " to " + lost.path("to_offset") + " were deleted during the read");
             }
         }
         records.stream()

@@ -292,7 +292,7 @@ public final class ReadCommand implements Runnable {
         selected.forEach(query::put);
         RecordPage.FORMATS.forEach(query::put);
         // Only a read that follows has a token at its end.
-        if (follow || (place.isPresent() && !range.hasEnd())) {
+        if (follow || place.isPresent()) {
             query.put("follow", true);
         }
         RangePages.Selection selection =

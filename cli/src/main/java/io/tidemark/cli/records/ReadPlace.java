@@ -92,9 +92,14 @@ final class ReadPlace implements AutoCloseable {
         return place.path("finished").asBoolean();
     }
 
-    /** Returns whether the page of the token looks at the present end. Others go on to an end of an earlier run. */
-    boolean isCaughtUp() {
-        return place.path("caught_up").asBoolean();
+    /** Returns false if the token only leads to the end of an earlier run, and this run must look at the present one too. */
+    boolean endsAtNextEnd() {
+        return place.path("caught_up").asBoolean() || isCompleteAtNextEnd();
+    }
+
+    /** A read with an end is not finished while an open transaction holds back records that may be in its range. */
+    private boolean isCompleteAtNextEnd() {
+        return place.path("range").has("to") && !place.path("held_back").asBoolean();
     }
 
     Optional<String> token() {
@@ -128,9 +133,12 @@ final class ReadPlace implements AutoCloseable {
             print.run();
             Map<Integer, Long> last = new HashMap<>();
             records.forEach(record -> last.put(record.partition(), record.offset()));
+            if (page.has("end_offsets")) {
+                place.put("held_back", page.findValuesAsText("may_be_in_range").contains("true"));
+            }
             if (isWhole) {
                 passed.forEach((partition, offset) -> last.merge(partition, offset, Math::max));
-                place.put("finished", !page.has("next_page_token"))
+                place.put("finished", page.path("caught_up").asBoolean() && isCompleteAtNextEnd())
                         .put("token", page.path("next_page_token").textValue())
                         .put("caught_up", page.path("caught_up").asBoolean());
             }

@@ -76,9 +76,6 @@ final class MergedPages implements SplitApi<Fields> {
 
     @Override
     public Trouble troubleOf(RuntimeException failure) {
-        if (!(failure instanceof TidemarkException refusal)) {
-            return Trouble.FINAL;
-        }
-        return refusal.isTemporary() ? Trouble.TEMPORARY : Trouble.ofRefusal(refusal::is);
+        return Trouble.of(failure, failure instanceof TidemarkException refusal && refusal.isTemporary());
     }
 }

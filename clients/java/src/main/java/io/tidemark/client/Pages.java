@@ -2,6 +2,7 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.split.MergedPage;
+import io.tidemark.client.split.SplitApi.Trouble;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,7 +76,7 @@ final class Pages {
         return merged.isPresent();
     }
 
-    /** Works like {@link #fetch}. A follower that keeps trying goes back to the chain after an outage. */
+    /** Works like {@link #fetch}. It goes back to the chain for an older API, and if a follower keeps trying after an outage. */
     Optional<Page> merge(ObjectNode request, long wanted) {
         if (isEnded(Thread.currentThread())) {
             return Optional.empty();
@@ -88,7 +89,7 @@ final class Pages {
             return Optional.of(new Page(page.fields(), page.records(), 0, page.passed()));
         } catch (TidemarkException e) {
             endSplits();
-            if (e.isOutage() && (keepsTrying || isClosed())) {
+            if (Trouble.of(e, false) == Trouble.OLDER_API || (e.isOutage() && (keepsTrying || isClosed()))) {
                 return fetch(request, false);
             }
             throw e;

@@ -85,6 +85,7 @@ final class HttpExchange {
     private final ReplySender sender;
     private final MemoryQueue.Share headMemory;
     private final MemoryQueue.Share splitPlace;
+    private final MemoryQueue.Share splitReply;
     private final long startNanos;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private MemoryQueue replyBudget;
@@ -123,6 +124,7 @@ final class HttpExchange {
         this.body = new RequestBodyReceiver(request, this::onEventLoop, requests.capacity());
         this.sender = new ReplySender(request.response());
         this.headMemory = requests.capacity().requests().newShare();
+        this.splitReply = requests.splitReplies().newShare();
         this.splitPlace = requests.splitPlaces().newShare();
         this.replyBudget = requests.capacity().requests();
         this.replyMemory = replyBudget.newShare();
@@ -284,7 +286,7 @@ final class HttpExchange {
         enter(State.WAITING_FOR_MEMORY);
         Runnable start = () -> whenGranted(replyMemory, HttpLimits.MAX_CARRIED_BYTES, () -> work(answer));
         if (isSplit) {
-            whenGranted(splitPlace, 1, start);
+            whenGranted(splitPlace, 1, () -> whenGranted(splitReply, HttpLimits.MAX_CARRIED_BYTES, start));
         } else {
             start.run();
         }
@@ -324,6 +326,7 @@ final class HttpExchange {
     private void answered(ApiReply reply) {
         enter(State.SENDING);
         splitPlace.set(0);
+        splitReply.set(isSplit && reply.next().isEmpty() ? reply.body().size() : 0);
         body.release();
         if (ended.isDone()) {
             unfinished = Optional.of(reply);
@@ -484,6 +487,7 @@ final class HttpExchange {
         body.release();
         replyMemory.set(0);
         splitPlace.set(0);
+        splitReply.set(0);
         headMemory.set(0);
     }
 
@@ -515,11 +519,15 @@ final class HttpExchange {
         } else if (state == State.WAITING_FOR_MEMORY) {
             if (ticksWithoutProgress > MAX_MEMORY_WAIT) {
                 splitPlace.set(0);
+                splitReply.set(0);
                 body.release();
                 stopWaiting();
             }
         } else if ((state == State.RECEIVING && ticksWithoutProgress > MAX_SENDER_STALL && body.isInTheWay())
-                || (state == State.SENDING && ticksWithoutProgress > MAX_READER_STALL && replyBudget.isShort())) {
+                || (state == State.SENDING
+                        && ticksWithoutProgress > MAX_READER_STALL
+                        && (replyBudget.isShort()
+                                || (isSplit && requests.splitReplies().isShort())))) {
             LOG.info("closing the connection of a stalled client, client={}", request.remoteAddress());
             end();
             request.connection().close();

@@ -60,6 +60,9 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     /** The splits of reads wait here, each for one unit. So they leave half of the large threads to other requests. */
     private final MemoryQueue splitPlaces;
 
+    /** A reader on a slow line leaves many replies unsent. So those of splits get only half of the memory for replies. */
+    private final MemoryQueue splitReplies;
+
     /** @param jobs the jobs that the Invoke route can start */
     public HttpRequestDispatcher(
             HandlerDependencies service, List<Job> jobs, ServerHeap heap, ServerEnvironment environment) {
@@ -77,6 +80,8 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         this.largeCpu = new CpuLimit(Math.max(1, capacity.largeThreads() * 3 / 4));
         int places = Math.min(Runtime.getRuntime().availableProcessors(), capacity.largeThreads() / 2);
         this.splitPlaces = new MemoryQueue(new MemoryBudget("split_places", Math.max(1, places)));
+        this.splitReplies = new MemoryQueue(
+                new MemoryBudget("split_replies", capacity.replies().budget().limitBytes() / 2));
         api.add(new UiAndMonitoringEndpoints(metrics).byId()).add(new LambdaInvokeApi(api, jobs).byId());
     }
 
@@ -113,6 +118,10 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     ApiReply answer(RequestHead head, Bytes body, Caller caller) {
         CallContext call = new CallContext(head.id(), caller, TIME_LIMIT);
         return invocations.run("http", call, invocation -> api.answer(head, () -> body, invocation));
+    }
+
+    MemoryQueue splitReplies() {
+        return splitReplies;
     }
 
     MemoryQueue splitPlaces() {

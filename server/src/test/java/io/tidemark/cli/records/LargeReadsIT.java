@@ -15,6 +15,7 @@ import io.tidemark.client.RecordsLostException;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.Topic;
 import io.tidemark.client.TopicRecord;
+import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,11 +25,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,6 +50,10 @@ class LargeReadsIT {
 
     /** The clocks of Berlin change between the records. */
     private static final Instant START = Instant.parse("2026-03-27T00:00:00Z");
+
+    private static final UnaryOperator<String> TINY = text -> text.replaceAll("\"limit\":\\d{2,}", "\"limit\":7")
+            .replaceAll("^\\{(?!.*\"limit\")(?=.*\"follow\")", "{\"limit\":7,")
+            .replaceAll("(split_bytes\":|split_bytes=)\\d+", "$1400");
 
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
@@ -61,9 +71,7 @@ class LargeReadsIT {
     Path directory;
 
     LargeReadsIT() throws IOException {
-        proxy.rewrite(text -> text.replaceAll("\"limit\":\\d{2,}", "\"limit\":7")
-                .replaceAll("^\\{(?!.*\"limit\")(?=.*\"follow\")", "{\"limit\":7,")
-                .replaceAll("(split_bytes\":|split_bytes=)\\d+", "$1400"));
+        proxy.rewrite(TINY);
         failIf(0, request -> false);
     }
 
@@ -137,6 +145,45 @@ class LargeReadsIT {
         assertThat(run("read", "events")).isEqualTo(new CommandResult(0, expected, ""));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--order=time", "--newest", "--where=n>50"})
+    void olderApiInTheMiddleOfTheSplitsBringsBackTheChain(String option) {
+        CommandResult expected = run("read", "events", option);
+        AtomicInteger splits = new AtomicInteger();
+        proxy.rewrite(text -> TINY.apply(text)
+                .replace(
+                        "\"max_bytes\"",
+                        text.contains("max_bytes") && splits.incrementAndGet() > 9 ? "\"other\"" : "\"max_bytes\""));
+        proxy.rewriteAnswers(text -> text.replace("field \\\"other", "field \\\"max_bytes"));
+
+        assertThat(run("read", "events", option)).isEqualTo(expected);
+        assertThat(splits).hasValueGreaterThan(9);
+    }
+
+    @Test
+    void readWithAnEndIsNotFinishedWhileATransactionHoldsRecordsBack() {
+        Topic topic = create("held");
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", SERVER.bootstrapServers(), "transactional.id", "open"),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            var unused = producer.send(new ProducerRecord<>("held", 0, START.toEpochMilli(), null, new byte[1]));
+            producer.flush();
+            write(topic, 0);
+            assertThat(resume("held", "--to=2026-03-30T00:00Z").err()).contains("an open transaction holds back");
+            producer.commitTransaction();
+        }
+        ConditionWaiter.holds(
+                "the transaction has ended",
+                () -> run("read", "held", "--limit=1").err().isEmpty());
+
+        assertThat(resume("held", "--to=2026-03-30T00:00Z").out().lines()).hasSize(2);
+        write(topic, 0);
+        assertThat(resume("held", "--to=2026-03-30T00:00Z").out()).isEmpty();
+    }
+
     @Test
     @Nightly
     void outageOfAMinuteIsWaitedOut() {
@@ -172,6 +219,18 @@ class LargeReadsIT {
     }
 
     @Test
+    void histogramGoesOnWithTheChainIfAnOlderApiRefusesThePlan() {
+        proxy.rewrite(text -> text.contains("/histogram") && !text.contains("page_token")
+                ? text + "&split_bytes=1&limit=1"
+                : text.replace("split_bytes=", "other="));
+        proxy.rewriteAnswers(text -> text.replace("\\\"other", "\\\"split_bytes"));
+
+        assertThat(run("histogram", "events", "--where=n>0"))
+                .isEqualTo(CommandResult.of("histogram", "events", "--where=n>0", "--url=" + SERVER.url()));
+        assertThat(count("split_bytes")).isEqualTo(1);
+    }
+
+    @Test
     void cursorFileGoesOnAfterAFailureAndThenPrintsWhatIsNew() {
         Topic topic = create("resumed");
         String expected = run("read", "resumed", "--format=csv").out();
@@ -191,7 +250,7 @@ class LargeReadsIT {
                 .startsWith(expected)
                 .hasLineCount(RECORDS + 2);
         assertThat(resume("resumed", "--format=csv")).isEqualTo(new CommandResult(0, "", ""));
-        assertThat(directory.toFile().list()).containsExactly("cursor");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("cursor", "cursor.lock");
     }
 
     @Test
@@ -277,7 +336,7 @@ class LargeReadsIT {
     @Test
     void otherFileIsNotOverwrittenAndAMistypedTopicLeavesNone() throws IOException {
         assertThat(resume("evnts").status()).isEqualTo(1);
-        assertThat(directory).isEmptyDirectory();
+        assertThat(directory.resolve("cursor")).doesNotExist();
         Files.writeString(directory.resolve("cursor"), "my notes");
 
         assertThat(resume("events").err()).contains("is not a cursor file");

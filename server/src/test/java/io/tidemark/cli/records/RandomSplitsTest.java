@@ -215,9 +215,10 @@ class RandomSplitsTest {
                     .map(order -> "records?order=" + lower(order)
                             + (trial.timestamps == Timestamps.SORTED && trial.random.nextBoolean() ? "&search=1" : ""))
                     .toList();
-            List<Answer<ReadRecord>> firsts =
-                    targets.stream().map(trial::firstPage).toList();
             damageABatch(trial);
+            List<Answer<ReadRecord>> firsts = targets.stream()
+                    .map(target -> trial.api.firstDespiteDamage(target))
+                    .toList();
             for (int i = 0; i < 2 * ORDERS.size(); i++) {
                 long limit = i < ORDERS.size() ? Long.MAX_VALUE : 4 + trial.random.nextInt(400);
                 String target = targets.get(i % 3);
@@ -319,7 +320,7 @@ class RandomSplitsTest {
         });
     }
 
-    /** Changes the last byte of a run or a block, which a checksum covers. */
+    /** Changes the last byte of a run or a block, which a checksum covers. Or deletes its object. */
     private static void damageABatch(Trial trial) {
         PartitionId partition = trial.log.topic.partition(trial.random.nextInt(trial.log.topic.partitionCount()));
         PartitionHead head = trial.log.head(partition);
@@ -327,7 +328,11 @@ class RandomSplitsTest {
         LogIterator.of(trial.log.items(), partition, head, head.offsets().low())
                 .forEachRemaining(part -> ranges.addAll(BatchByteRange.inObjects(BatchByteRange.of(partition, part))));
         ObjectRange range = ranges.get(trial.random.nextInt(ranges.size()));
-        trial.log.damageObject(range.key(), (int) range.position() + range.length() - 1);
+        if (trial.random.nextBoolean()) {
+            trial.log.damageObject(range.key(), (int) range.position() + range.length() - 1);
+        } else {
+            trial.log.objects().delete(List.of(range.key()));
+        }
     }
 
     /** Shows only the place of the first difference. */

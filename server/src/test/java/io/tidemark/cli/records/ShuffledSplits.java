@@ -63,11 +63,9 @@ final class ShuffledSplits {
 
     private static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        private final String error;
 
         Refusal(JsonNode body) {
             super(body.path("message").asText());
-            this.error = body.path("kafka_error").asText();
         }
     }
 
@@ -101,6 +99,15 @@ final class ShuffledSplits {
         return new Answer<>(page.fields(), page.records(), body.length);
     }
 
+    /** Returns a first page. If damage is all that is left for it, returns a page that ends the read. */
+    Answer<ReadRecord> firstDespiteDamage(String target) {
+        try {
+            return send(target + "&limit=3");
+        } catch (Refusal e) {
+            return new Answer<>(StrictJsonMapper.object(), List.of(), 0);
+        }
+    }
+
     Outcome chain(String target, Answer<ReadRecord> first, long limit) {
         Outcome outcome = new Outcome();
         try {
@@ -122,7 +129,7 @@ final class ShuffledSplits {
         Outcome outcome = new Outcome();
         outcome.add(first.fields(), first.records());
         if (!first.fields().has("max_parallel") || outcome.records.size() == limit) {
-            return outcome;
+            return chain(target, first, limit);
         }
         SplitRead read = new SplitRead(
                 kind,
@@ -181,7 +188,7 @@ final class ShuffledSplits {
                             answer -> scheduler.answered(call, answer),
                             () -> scheduler.failed(call, new IllegalStateException("lost"), Trouble.TEMPORARY, nowMs));
         } catch (Refusal e) {
-            scheduler.failed(call, e, Trouble.ofRefusal(e.error::equals), nowMs);
+            scheduler.failed(call, e, Trouble.of(e, /* isTemporary= */ false), nowMs);
         }
     }
 }

@@ -2,8 +2,6 @@ package io.tidemark.client.split;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Sends the requests of one read or histogram. Many threads call it at once. */
 public interface SplitApi<R> {
@@ -54,16 +52,21 @@ public interface SplitApi<R> {
     enum Trouble {
         /** Status 429, 502 to 504, status 500 of a gateway, or a broken connection. */
         TEMPORARY,
-        /** A damaged batch, which stops only its partition. */
+        /** A damaged batch or a missing object, which stops only its partition. */
         DAMAGE,
+        /** An API before 0.10.0 has answered, as during an upgrade. The caller should go back to the chain. */
+        OLDER_API,
         FINAL;
 
-        /** @param hasError tells whether the answer names an error of Kafka */
-        public static Trouble ofRefusal(Predicate<String> hasError) {
-            return Stream.of("CORRUPT_MESSAGE", "INVALID_RECORD", "MESSAGE_TOO_LARGE")
-                            .anyMatch(hasError)
-                    ? DAMAGE
-                    : FINAL;
+        /** @param isTemporary whether the status or the connection allows another try */
+        public static Trouble of(RuntimeException failure, boolean isTemporary) {
+            String message = String.valueOf(failure.getMessage());
+            if (message.matches("(?s)Partition \\d+ cannot be read.*")) {
+                return DAMAGE;
+            }
+            boolean isUnknown =
+                    message.matches("(?s).*(unknown field \"(split|max)_bytes\"|\"(split_bytes|limit)\" is unknown).*");
+            return isTemporary ? TEMPORARY : isUnknown ? OLDER_API : FINAL;
         }
     }
 }
