@@ -22,7 +22,7 @@ public interface SplitApi<R> {
     /**
      * A request for a plan or a page.
      *
-     * @param follows whether to keep the {@code follow} of the read. A split never follows.
+     * @param follows whether the request follows if the read does. A split never follows.
      * @param limit of the splits in a plan, or of the records in a page
      * @param bytes {@code split_bytes} for a plan, and {@code max_bytes} for a page
      */
