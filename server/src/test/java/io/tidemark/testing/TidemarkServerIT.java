@@ -157,7 +157,12 @@ class TidemarkServerIT {
                     ConfigResource.Type.BROKER,
                     admin.describeCluster().controller().get().idString());
 
-            Config config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+            Config config = admin.describeConfigs(List.of(broker))
+                    .all()
+                    .get()
+                    .values()
+                    .iterator()
+                    .next();
 
             assertThat(config.get("group.initial.rebalance.delay.ms").value()).isEqualTo("0");
         }

@@ -54,7 +54,7 @@ class RandomSplitsTest {
         String text = "";
 
         Trial(long seed) {
-            timestamps = Timestamps.values()[(int) (seed % 4)];
+            timestamps = List.of(Timestamps.values()).get((int) (seed % 4));
             log = new RandomLog(seed, timestamps);
             log.change(250);
             random = new Random(seed * 31);
