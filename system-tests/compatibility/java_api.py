@@ -32,6 +32,7 @@ PLUMBING = (
     "memoryPools()",
     "userKeys()",
     "conditionalWrites()",
+    "erasures()",
     "keyIndexes()",
     "maintenance()",
     "servers()",

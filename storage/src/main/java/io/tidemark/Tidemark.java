@@ -52,6 +52,7 @@ import io.tidemark.partition.TopicCache;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.ConditionalProduceService;
+import io.tidemark.produce.ErasureService;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
@@ -124,6 +125,7 @@ public final class Tidemark {
     private final BatchProduceService append;
     private final RecordProduceService appendRecords;
     private final ConditionalProduceService conditionalWrites;
+    private final ErasureService erasures;
     private final UserIdempotencyKeys userKeys;
     private final ListOffsetsService listOffsets;
     private final TimeRangeService ranges;
@@ -196,6 +198,8 @@ public final class Tidemark {
                 partitions,
                 ConflictSearch.factory(partitionReader, environment),
                 partition -> appendListener.accept(partition));
+        this.erasures = new ErasureService(
+                appendRecords, partitions, heads, environment, partition -> appendListener.accept(partition));
         this.userKeys = new UserIdempotencyKeys(partitions, partitionReader, idleProducers, environment.executor());
         Executor lookups = objects.isLocal() ? ParallelTaskRunner.CALLER : environment.executor();
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, lookups, environment.sleeper());
@@ -340,6 +344,11 @@ public final class Tidemark {
     /** Returns the object that appends records on a condition. It is internal, and may change. */
     public ConditionalProduceService conditionalWrites() {
         return conditionalWrites;
+    }
+
+    /** Returns the object that takes orders to erase the history of a key. It is internal, and may change. */
+    public ErasureService erasures() {
+        return erasures;
     }
 
     /** Returns the object that says how much of a topic is indexed by key. It is internal, and may change. */

@@ -24,6 +24,10 @@ final class RepairText {
             lines.add("damaged   " + nameOf(plan) + ": " + recovered + count(plan.lostRecords(), "record") + " lost");
             plan.losses().forEach(loss -> lines.add(INDENT + "lost: " + describe(loss)));
             plan.newLogStart().ifPresent(start -> lines.add(INDENT + "The log start moves to offset " + start + "."));
+            if (!plan.failedErasures().isEmpty()) {
+                lines.add(INDENT + "Warning: erasures fail, because their tombstones at the offsets "
+                        + plan.failedErasures() + " are lost. Run `tidemark erase --history` again for their keys.");
+            }
             if (!plan.losses().isEmpty() && plan.topic().config().isCompacted()) {
                 lines.add(INDENT + "Warning: the topic is compacted. Keys can be missing, have older values, or return"
                         + " after their deletion.");

@@ -3,6 +3,7 @@ package io.tidemark.audit;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
+import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
@@ -46,6 +47,9 @@ record PartitionAudit(
         checkSegmentsAhead(segments);
         checkPagesAhead();
         checkCompactionCursor();
+        if (partition.offsets().erased() > 0) {
+            findings.decode(where(ErasureOrders.key(partition.id())), () -> ErasureOrders.read(items, partition.id()));
+        }
         new QueueAudit(items, partition, findings).check();
     }
 

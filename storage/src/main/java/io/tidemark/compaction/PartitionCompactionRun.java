@@ -158,7 +158,7 @@ final class PartitionCompactionRun {
         // The time of the table is a request, which an unchanged segment does not need.
         try (SegmentRewriter rewrite = new SegmentRewriter(
                 objects, batches, task.partition(), List.of(segment), layout, swapper::newObjectId)) {
-            Optional<LogSegment> rewritten = rewrite.run(filter);
+            Optional<LogSegment> rewritten = rewrite.run(filter::apply);
             segmentsRead++;
             segmentsRewritten += rewritten.isPresent() ? 1 : 0;
             sizeBytesBefore += segment.sizeBytes();
@@ -169,10 +169,8 @@ final class PartitionCompactionRun {
 
     /** A swap also stores the cursor. A stopped pass may have lowered the dirty ratio, and must go on all the same. */
     private void replace(LogSegment segment, LogSegment rewritten, CompactionCursor before) {
-        LogSegment.Swapped history =
-                segment.swapped().orElse(new LogSegment.Swapped(segment.beginOffset(), Long.MAX_VALUE));
         boolean isReplaced = swaps
-                ? swapper.swap(List.of(segment), rewritten.with(history), stateWith(before))
+                ? swapper.swap(List.of(segment), rewritten.with(segment.history()), stateWith(before))
                 : items.put(key(segment), rewritten.encode(), List.of(segment.unchangedCondition()))
                         instanceof ConditionalWriteResult.Applied;
         if (!isReplaced) {

@@ -11,6 +11,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -49,7 +50,7 @@ final class SegmentRewriter implements AutoCloseable {
      * Rewrites the segment without the records that the filter removes. Returns the new segment, or empty if nothing
      * changed.
      */
-    Optional<LogSegment> run(OutdatedRecordRemover filter) {
+    Optional<LogSegment> run(Function<StoredBatch, Optional<StoredBatch>> filter) {
         List<List<BatchByteRange>> pieces = BatchLoader.chunks(partition, segments, beginOffset);
         boolean changed = false;
         for (int i = 0; i < pieces.size(); i++) {

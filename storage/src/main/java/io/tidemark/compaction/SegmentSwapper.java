@@ -6,6 +6,7 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -18,9 +19,10 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * Replaces consecutive segments of one partition with one, for a join, a trim or a compaction. Used by one thread.
+ * Replaces consecutive segments of one partition with one, for a join, a trim, a compaction or an erasure. Used by one thread.
  *
  * <p><b>The problem.</b> Say the items S#0, S#10 and S#20 name the objects a, b and c, and a join has copied these into d. Three
  * items must now change, but the store changes only one at a time. The process can stop in between. And another run may have
@@ -129,6 +131,23 @@ public final class SegmentSwapper {
         try (SegmentRewriter rewriter = new SegmentRewriter(
                 objects, new BatchLoader(objects), partition, segments, ItemFormatVersion.SWAPS, this::newObjectId)) {
             return rewriter.copyFrom(fromOffset).with(new LogSegment.Swapped(fromOffset, oldestMs));
+        }
+    }
+
+    /**
+     * Copies what a filter leaves of a segment, and returns the result for {@link #swap}; empty if nothing changes.
+     *
+     * @param filter returns the same instance for a batch that stays as it is
+     */
+    public Optional<LogSegment> filter(LogSegment segment, Function<StoredBatch, Optional<StoredBatch>> filter) {
+        try (SegmentRewriter rewriter = new SegmentRewriter(
+                objects,
+                new BatchLoader(objects),
+                partition,
+                List.of(segment),
+                ItemFormatVersion.SWAPS,
+                this::newObjectId)) {
+            return rewriter.run(filter).map(result -> result.with(segment.history()));
         }
     }
 

@@ -59,7 +59,7 @@ public record KeyFile(ObjectId id, long from, long end, int entries, int checksu
 
     /**
      * Returns whether a rebuild has replaced the first offsets of this file, and has stopped at {@link #from}. The object still has
-     * their old entries, so the rest of the rebuild is due at once.
+     * their old entries, so the rest of the rebuild is due at once. The end of an erasure marks whole files in this way.
      */
     public boolean isHalfRebuilt() {
         return builtMs == 0;

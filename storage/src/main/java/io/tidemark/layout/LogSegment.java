@@ -140,6 +140,11 @@ public record LogSegment(
         return new LogSegment(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, blocks, Optional.of(newer));
     }
 
+    /** Returns what a segment takes over that replaces only this one. */
+    public Swapped history() {
+        return swapped.orElse(new Swapped(beginOffset, Long.MAX_VALUE));
+    }
+
     /** Returns the lowest offset that a reader can get from this segment. */
     public long fromOffset() {
         return swapped.map(Swapped::fromOffset).orElse(beginOffset);

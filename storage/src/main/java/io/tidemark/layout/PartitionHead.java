@@ -4,6 +4,7 @@ import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -39,6 +40,7 @@ public record PartitionHead(
     public static final AttributePath SEALED = AttributePath.of("sealed");
     public static final AttributePath MERGED = AttributePath.of("merged");
     public static final AttributePath CLEANED = AttributePath.of("cleaned");
+    public static final AttributePath ERASED = AttributePath.of("erased");
     public static final AttributePath TAIL = AttributePath.of("tail");
     public static final AttributePath MAX_TIMESTAMP = AttributePath.of("maxTs");
     public static final AttributePath INDEX = AttributePath.of("index");
@@ -76,8 +78,19 @@ public record PartitionHead(
      * @param sealed the offset at which the pages end and the tail begins
      * @param merged the offset at which the segments end and the pages begin
      * @param cleaned the offset below which all segments are compacted
+     * @param erased all {@link ErasureOrders} that the partition has ever had lie below this offset. A head without any does
+     *     not store it.
      */
-    public record Offsets(long low, long high, long sealed, long merged, long cleaned) {}
+    public record Offsets(long low, long high, long sealed, long merged, long cleaned, long erased) {
+        public Offsets(long low, long high, long sealed, long merged, long cleaned) {
+            this(low, high, sealed, merged, cleaned, 0);
+        }
+
+        /** Returns the offset below which a compaction or an erasure may have removed records. */
+        public long thinned() {
+            return Math.max(cleaned, Math.min(erased, merged));
+        }
+    }
 
     /**
      * What a lookup by timestamp needs to know about the segments and pages. Does not cover the tail.
@@ -168,6 +181,15 @@ public record PartitionHead(
                 TAIL, references.stream().map(BatchReference::packed).toList());
     }
 
+    /** Returns the update that sets {@code erased}, unless another process has raised it further. */
+    public ItemUpdate raiseErased(long end) {
+        return ItemUpdate.builder()
+                .when(ItemFormatVersion.currentCondition())
+                .when(offsets.erased() == 0 ? ItemCondition.absent(ERASED) : ItemCondition.atMost(ERASED, end))
+                .set(ERASED, ItemValue.of(end))
+                .build();
+    }
+
     public static AttributePath producer(long producerId) {
         return ProducerStateCodec.state(producerId);
     }
@@ -240,6 +262,9 @@ public record PartitionHead(
                 tail.stream().map(reference -> ItemValue.of(reference.packed())).toList();
         ItemBuilder item = new ItemBuilder().version(layout);
         fencing.leaderToken().ifPresent(leaderToken -> item.set(LEADER_TOKEN, ItemValue.of(leaderToken)));
+        if (offsets.erased() > 0) {
+            item.set(ERASED, ItemValue.of(offsets.erased()));
+        }
         return item.set(LOW, ItemValue.of(offsets.low()))
                 .set(HIGH, ItemValue.of(offsets.high()))
                 .set(SEALED, ItemValue.of(offsets.sealed()))
@@ -269,7 +294,8 @@ public record PartitionHead(
                         attributes.number(HIGH),
                         attributes.number(SEALED),
                         attributes.number(MERGED),
-                        attributes.number(CLEANED)),
+                        attributes.number(CLEANED),
+                        attributes.numberOrZero(ERASED.attribute())),
                 attributes.list(TAIL.attribute()).stream()
                         .map(element -> reference(attributes, element))
                         .toList(),

@@ -31,6 +31,7 @@
  * <tr><td>same</td><td>{@code A#<marker offset>}</td><td>{@link io.tidemark.layout.AbortedTransaction}</td></tr>
  * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.IdleProducerItem}</td></tr>
  * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.SwapItem}, before layout 5 {@link io.tidemark.layout.CompactionCursor}</td></tr>
+ * <tr><td>same</td><td>{@code E}</td><td>{@link io.tidemark.layout.ErasureOrders}</td></tr>
  * <tr><td>same</td><td>{@code K}</td><td>{@link io.tidemark.layout.KeyFileList}</td></tr>
  * <tr><td>same</td><td>{@code J}</td><td>{@link io.tidemark.layout.PlacesCursor}</td></tr>
  * <tr><td>same</td><td>{@code V#<subscription>}</td><td>{@link io.tidemark.layout.SubscriptionCursor}</td></tr>

@@ -119,7 +119,11 @@ public final class FetchPrefetcher {
 
     private Optional<Prefetched> read(FetchRequest request, ResolvedPartition partition, FetchScope scope) {
         IntFunction<ByteBuffer> buffers = new FetchBuffers(ByteBuffer::allocate).forFittingBatches(request);
+        boolean mayBeErased = heads.cached(partition.id())
+                .filter(seen -> request.offset() < seen.head().offsets().erased())
+                .isPresent();
         if (partition.topic().config().isCompacted()
+                || mayBeErased
                 || !(fetch.fetch(request, partition, scope, buffers) instanceof FetchedBatches answer)) {
             return Optional.empty();
         }

@@ -102,7 +102,7 @@ final class IndexKeysStep implements MaintenanceStep {
         private final long merged;
         private final Set<KeyFile> unchecked = new LinkedHashSet<>();
 
-        /** The files that may have hashes of records that compaction has removed. */
+        /** The files that may have hashes of records that a compaction or an erasure has removed. */
         private final Set<ObjectId> stale = new HashSet<>();
 
         private KeyFileList list;
@@ -121,7 +121,7 @@ final class IndexKeysStep implements MaintenanceStep {
 
         /** Each change gives a segment a new object id. The run that has chosen the id can use it until it ends. */
         private void findStale() {
-            long end = list.files().isEmpty() ? start : job.head().offsets().cleaned();
+            long end = list.files().isEmpty() ? start : job.head().offsets().thinned();
             LogIterator.ofSegments(items, job.partition(), start, end).forEachRemaining(segment -> {
                 long changedMs = segment.object().timeMs() + MaintenanceRunner.MAX_RUN_TIME.toMillis();
                 for (KeyFile file : list.files()) {
@@ -162,7 +162,9 @@ final class IndexKeysStep implements MaintenanceStep {
             long gap = list.files().size() < KeyFileList.MAX_FILES - 1 ? list.firstUnlisted(start) : merged;
             Optional<KeyFile> outdated = list.files().stream()
                     .filter(file -> isStale(file) || (file.hasObject() && file.from() < start))
-                    .min(Comparator.comparing(this::dueOf));
+                    // Each erasure makes many files due at once. The last of them must get its turn too.
+                    .min(Comparator.comparing(this::dueOf)
+                            .thenComparingLong(file -> file.id().timeMs()));
             if (gap >= merged
                     && outdated.filter(file -> !dueOf(file).isAfter(job.now())).isEmpty()) {
                 return checkFiles()

@@ -37,7 +37,7 @@ public record MaintenanceReport(
      *     After a restart it may be up to ten minutes too high, because start times are stored only that often.
      * @param merge longest time that a page has waited to be merged, among the partitions processed
      * @param oldestDue how long the oldest entry of the queue had been due when the run began, or the next pass of
-     *     a compaction that it left unfinished; empty if nothing was due
+     *     a compaction that it left unfinished, or an erasure that it could not advance; empty if nothing was due
      */
     public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge, Optional<Duration> oldestDue) {
         public Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {

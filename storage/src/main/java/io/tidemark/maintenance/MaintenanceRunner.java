@@ -306,14 +306,15 @@ public final class MaintenanceRunner {
         return new PartitionMaintenanceRunner(
                 heads,
                 topics,
-                steps(request, time),
+                steps(request, time, report),
                 new Lanes(environment.executor(), settings.parallel()),
                 new PartitionMaintenanceRunner.Rules(request.steps().isEmpty(), claimUntil, bytesBetweenSweeps),
                 time,
                 report);
     }
 
-    private PartitionSteps steps(MaintenanceRequest request, MaintenanceTimeLimits time) {
+    private PartitionSteps steps(
+            MaintenanceRequest request, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
         // The deadline is checked after the pause of the pacing, right before the request.
         MaintenanceStores stores = paced(
                 new DeadlineEnforcingItemStore(items, environment.clock(), time.writeDeadline()),
@@ -334,6 +335,7 @@ public final class MaintenanceRunner {
                         Optional.of(new MergePagesStep(
                                 limited, stores.objects(), environment, settings.mergeMaxAge(), mergeLimits)),
                         List.of(
+                                new EraseKeysStep(limited, stores.objects(), environment, report::dueSince),
                                 new CompactLogStep(new LogCompactor(
                                         limited, stores.objects(), environment, settings.compactionMapBytes())),
                                 new JoinSegmentsStep(

@@ -11,6 +11,7 @@ public enum MaintenanceStepName {
     REBUILD_INDEX("rebuild-index"),
     REMOVE("remove"),
     MERGE("merge"),
+    ERASE("erase"),
     COMPACT("compact"),
     JOIN("join"),
     INDEX_KEYS("index-keys"),

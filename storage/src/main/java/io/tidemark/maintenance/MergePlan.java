@@ -84,11 +84,12 @@ record MergePlan(MaintenanceStepInput job, List<BatchReferencePage> pages, int l
         return pages.stream().mapToInt(page -> page.references().size()).sum();
     }
 
-    /** Returns whether these pages start a merge: they fill a segment, have many references, or are old. */
+    /** Returns whether these pages start a merge: they fill a segment, have many references, are old, or hold up an erasure. */
     boolean isDue(Duration maxAge) {
         boolean hasLaterPages = pages.get(pages.size() - 1).lastOffset() + 1
                 < job.head().offsets().sealed();
         return hasLaterPages
+                || start(job.head()) < job.head().offsets().erased()
                 || sizeBytes() >= limitBytes
                 || references() >= MANY_REFERENCES
                 || !dueByAge(maxAge).isAfter(job.now());

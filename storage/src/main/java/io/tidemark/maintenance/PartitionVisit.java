@@ -77,7 +77,7 @@ final class PartitionVisit {
         }
         if (result instanceof MaintenanceStepResult.Skipped skipped) {
             report.failures().skipped(job, step, skipped.reason());
-            isPassOvertaken |= step == MaintenanceStepName.COMPACT;
+            isPassOvertaken |= step == MaintenanceStepName.COMPACT || step == MaintenanceStepName.ERASE;
         } else if (result instanceof MaintenanceStepResult.Failed failed) {
             report(step, failed.cause());
         }

@@ -29,8 +29,11 @@ final class PurgeAndSweepRunner {
 
     private static final int SWEEPS_FOR_SPACE = 2;
 
-    private static final Set<MaintenanceStepName> LEAVE_ORPHANS =
-            Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.COMPACT, MaintenanceStepName.JOIN);
+    private static final Set<MaintenanceStepName> LEAVE_ORPHANS = Set.of(
+            MaintenanceStepName.REMOVE,
+            MaintenanceStepName.ERASE,
+            MaintenanceStepName.COMPACT,
+            MaintenanceStepName.JOIN);
 
     private static final Logger LOG = LoggerFactory.getLogger(PurgeAndSweepRunner.class);
 

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * only pages are merged into segments. Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
-    /** The tail is sealed into a page when its oldest batch reaches this age. */
+    /** The tail is sealed into a page when its oldest batch reaches this age. An erasure does not wait for that. */
     static final Duration MAX_AGE = Duration.ofMinutes(10);
 
     private final TailSealer sealer;
@@ -51,7 +51,7 @@ final class SealTailStep implements MaintenanceStep {
         PartitionHead.Offsets offsets = job.head().offsets();
         boolean isForced =
                 isRequested && offsets.sealed() < requestedEnds.computeIfAbsent(job.partition(), any -> offsets.high());
-        if (!isForced && due.isAfter(job.now())) {
+        if (!isForced && offsets.erased() <= offsets.sealed() && due.isAfter(job.now())) {
             return MaintenanceStepResult.idleUntil(due);
         }
         return sealer.seal(

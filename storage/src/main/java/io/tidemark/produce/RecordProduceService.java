@@ -76,7 +76,7 @@ public final class RecordProduceService {
         return produce(request, ((ResultOrError.Success<Topic>) topic).value());
     }
 
-    private List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request, Topic topic) {
+    List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request, Topic topic) {
         List<PartitionRecords> groups = grouped(request, topic);
         if (request.producer().isPresent() && groups.size() > 1) {
             return refused(

@@ -21,7 +21,7 @@ final class BatchCache {
     private static final int GROWTH = 4;
     private static final int ENTRY_BYTES = 2_000;
 
-    /** A compaction that is not complete, or that only removes tombstones, does not change the head. */
+    /** A compaction that is not complete, or that only removes tombstones, does not change the head. Nor does the pass of an erasure. */
     private static final long COMPACTED_PERIOD_MS = 30_000;
 
     private final LruCache<ItemKey, Entry> entries;
@@ -101,7 +101,9 @@ final class BatchCache {
 
     private Version versionOf(SharedPartition partition) {
         OpenQueue queue = partition.queue();
-        long period = queue.topic().config().isCompacted() ? clock.millis() / COMPACTED_PERIOD_MS : 0;
+        boolean losesRecords = queue.topic().config().isCompacted()
+                || partition.head().offsets().erased() > 0;
+        long period = losesRecords ? clock.millis() / COMPACTED_PERIOD_MS : 0;
         return new Version(queue.isolation(), partition.head().offsets().cleaned(), period);
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.repair;
 
+import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -73,7 +74,20 @@ final class PartitionSurvey {
                 List.copyOf(losses),
                 Optional.of(firstRecord.orElse(offsets.high()))
                         .filter(first -> !losses.isEmpty() && losses.getFirst().firstOffset() < first),
+                failedErasures(),
                 new RepairPlan.Steps(List.copyOf(segments), offsets.merged(), mergeTo, markers.finish(), fingerprints));
+    }
+
+    /** An order has nothing left to remove if no record before its tombstone survives. */
+    private List<Long> failedErasures() {
+        ErasureOrders orders =
+                offsets.erased() == 0 ? ErasureOrders.NONE : ErasureOrders.read(stores.items(), partition);
+        return orders.where(ErasureOrders.Order::needsPass).stream()
+                .map(ErasureOrders.Order::offset)
+                .filter(offset -> firstRecord.orElse(offsets.high()) < offset
+                        && losses.stream()
+                                .anyMatch(loss -> loss.firstOffset() <= offset && offset <= loss.lastOffset()))
+                .toList();
     }
 
     /** @param from the offsets below it are deleted, or were seen before maintenance moved them */

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param recoveredRecords how many records come from the old table
  * @param lostRecords how many records are given up. Where an item does not know its records, each offset counts.
  * @param newLogStart present if the first records of the partition are lost
+ * @param failedErasures the offsets of lost tombstones whose orders still have records to remove
  */
 public record RepairPlan(
         Topic topic,
@@ -22,6 +23,7 @@ public record RepairPlan(
         long lostRecords,
         List<Loss> losses,
         Optional<Long> newLogStart,
+        List<Long> failedErasures,
         Steps steps) {
     /** Lost offsets. Their records had times within these bounds; a bound of -1 is not known. */
     public record Loss(long firstOffset, long lastOffset, long minTimestampMs, long maxTimestampMs) {

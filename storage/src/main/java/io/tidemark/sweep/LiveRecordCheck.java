@@ -48,7 +48,8 @@ final class LiveRecordCheck {
             return segment -> false;
         }
         long low = head.get().offsets().low();
-        long cleaned = head.get().offsets().cleaned();
+        long thinned =
+                Math.max(head.get().offsets().cleaned(), head.get().offsets().erased());
         // A trim inside a batch keeps its base offset, and so the name of its segment. Only the batch shows what is
         // left.
         long cutBatch = low == 0
@@ -56,7 +57,7 @@ final class LiveRecordCheck {
                 : SegmentFinder.containing(items, partition, low)
                         .map(LogSegment::firstOffset)
                         .orElse(low);
-        return segment -> segment.firstOffset() >= cleaned
+        return segment -> segment.firstOffset() >= thinned
                 && (segment.firstOffset() >= low
                         || (segment.firstOffset() == cutBatch && beginsAtOrAbove(segment, low)));
     }

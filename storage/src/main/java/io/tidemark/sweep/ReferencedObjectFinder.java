@@ -2,6 +2,7 @@ package io.tidemark.sweep;
 
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
@@ -69,7 +70,7 @@ final class ReferencedObjectFinder {
      * A partition that was scanned for references to objects.
      *
      * @param hasObsoleteItems whether the partition has segments or pages that maintenance must delete
-     * @param isDue whether it has segments to join, trim or index, expired tombstones, or an unfinished swap
+     * @param isDue whether it has segments to join, trim or index, expired tombstones, an unfinished swap, or orders to erase
      */
     record CheckedPartition(
             Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems, boolean isDue) {}
@@ -153,7 +154,11 @@ final class ReferencedObjectFinder {
         boolean needsKeys = topic.config().hasKeyIndex()
                 && new KeyFileSweep(items, objects, partition).repair(head.get().offsets());
         return Optional.of(new CheckedPartition(
-                topic, partition, head.get(), hasObsoletePages || hasObsoleteSegments, needsSwaps || needsKeys));
+                topic,
+                partition,
+                head.get(),
+                hasObsoletePages || hasObsoleteSegments,
+                needsSwaps || needsKeys || hasOrders(partition, head.get())));
     }
 
     /**
@@ -172,6 +177,15 @@ final class ReferencedObjectFinder {
             hasObsolete |= page.lastOffset() < Math.max(offsets.low(), offsets.merged());
         }
         return hasObsolete;
+    }
+
+    private boolean hasOrders(PartitionId partition, PartitionHead head) {
+        try {
+            return head.offsets().erased() > 0
+                    && !ErasureOrders.read(items, partition).orders().isEmpty();
+        } catch (UnreadableItemException e) {
+            return true;
+        }
     }
 
     private boolean hasSwapWork(UncheckedPartition partition, PartitionHead head, long timeMs) {

@@ -24,7 +24,9 @@ import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
@@ -150,6 +152,25 @@ final class LogCopyTest {
 
         assertThat(copy(StoreInterceptor.NONE).audit().findings()).isEmpty();
         assertCopied();
+    }
+
+    @Test
+    void targetCarriesOutAnOrderOfTheSource() {
+        TopicPartition first = new TopicPartition(topic.name(), 0);
+        NewRecord record = new NewRecord(1, Optional.of(Bytes.utf8("k")), Optional.of(Bytes.utf8("v")), List.of());
+        TestEnvironment.value(TestEnvironment.produce(
+                source.process(),
+                first,
+                BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, Optional.empty(), false)));
+        TestEnvironment.value(source.process().erasures().erase(first, Bytes.utf8("k"), RequestDeadline.NONE));
+
+        assertThat(copy(StoreInterceptor.NONE).audit().findings()).isEmpty();
+        assertCopied();
+        assertThat(deployment(StoreInterceptor.NONE).maintain(DUE).failed()).isEmpty();
+
+        assertThat(target.fetch(first, 0, 1 << 20).batches())
+                .extracting(batch -> batch.baseOffset())
+                .containsExactly(1L);
     }
 
     private static Predicate<StoreCall> write(ItemKey key) {

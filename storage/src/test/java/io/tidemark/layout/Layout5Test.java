@@ -42,6 +42,32 @@ final class Layout5Test {
     }
 
     @Test
+    void erasureOrdersMatchGoldenFile() {
+        StoredItemExample golden = StoredItemExample.read(5, "erasure-orders.txt");
+        ErasureOrders item = new ErasureOrders(
+                1, List.of(new ErasureOrders.Order(2, 3, -1, 4), new ErasureOrders.Order(5, 6, 7, 8)), 9, 10);
+
+        assertThat(new StoredItemExample(ErasureOrders.key(PARTITION), item.encode()))
+                .isEqualTo(golden);
+        assertThat(ErasureOrders.decode(PARTITION, golden.item())).isEqualTo(item);
+        assertThatThrownBy(
+                        () -> ErasureOrders.decode(PARTITION, golden.with("orders", ItemValue.of(Bytes.utf8("short")))))
+                .isInstanceOf(UnreadableItemException.class);
+    }
+
+    @Test
+    void headStoresErasedOnlyAfterAnOrder() {
+        Item plain = PartitionHead.empty(0).encode();
+        Item erased = new StoredItemExample(PartitionHead.key(PARTITION), plain).with("erased", ItemValue.of(7));
+
+        PartitionHead head = PartitionHead.decode(PartitionHead.key(PARTITION), erased);
+
+        assertThat(plain.attribute("erased")).isEmpty();
+        assertThat(head.offsets().erased()).isEqualTo(7);
+        assertThat(head.encode()).isEqualTo(erased);
+    }
+
+    @Test
     void swapMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read(5, "swap.txt");
         SwapItem item = new SwapItem(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
@@ -94,6 +95,20 @@ final class FetchPrefetcherTest {
         prefetch(request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES + 1));
 
         assertThat(calls.count(CallType.GET_OBJECT)).isZero();
+    }
+
+    @Test
+    void onlyRecordsBehindTheLastErasureArePrefetched() {
+        append(PARTITION, 2);
+        long tombstone = value(server.erasures().erase(PARTITION, Bytes.utf8("k"), RequestDeadline.NONE));
+        append(PARTITION, 2);
+        fetch(oneBatch(0));
+        long before = calls.count(CallType.GET_OBJECT);
+
+        prefetch(oneBatch(1));
+        assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(before);
+        prefetch(oneBatch(tombstone + 1));
+        assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(before + 1);
     }
 
     @Test

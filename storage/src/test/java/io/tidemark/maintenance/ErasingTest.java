@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.layout.KeyFile;
+import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -42,8 +44,8 @@ final class ErasingTest {
         Stream.of("data/", "segments/")
                 .flatMap(prefix -> log.keys(prefix).stream())
                 .forEach(key -> add.accept(log.objects().get(key, 0, 1 << 24).orElseThrow()));
-        log.itemsOf(log.partition).stream()
-                .flatMap(entry -> entry.item().attributes().values().stream())
+        log.scan().values().stream()
+                .flatMap(item -> item.attributes().values().stream())
                 .filter(ItemValue.Blob.class::isInstance)
                 .forEach(blob -> add.accept(((ItemValue.Blob) blob).value()));
         return all.toString();
@@ -101,6 +103,77 @@ final class ErasingTest {
         log.live(Duration.ofDays(4));
 
         assertThat(storedBytes()).doesNotContain("secret");
+    }
+
+    /** At the greatest age, a join has left orphans with the key. They were to stay for 35 days. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30, 100})
+    void erasedHistoryIsGoneAfterFourDaysAndItsKeyADayLater(int ageHours) {
+        for (int day = 0; day < 5; day++) {
+            log.merge();
+            log.append("person=" + "secret".repeat(day % 2 * 998 + 1) + "@1", "other=public@1");
+        }
+        log.live(Duration.ofHours(ageHours));
+        log.erase("person");
+        assertThat(storedBytes()).contains("secret");
+
+        log.live(Duration.ofDays(4));
+        assertThat(storedBytes()).doesNotContain("secret");
+        log.live(Duration.ofDays(1));
+
+        assertThat(storedBytes()).contains("public", hashOf("other")).doesNotContain("person", hashOf("person"));
+        assertThat(log.existingOffsets()).containsExactly(1L, 3L, 5L, 7L, 9L);
+    }
+
+    @Test
+    void orphansOfAJoinBehindTheLastErasureAreKeptForBackups() {
+        log.append("person=secret@1");
+        log.erase("person");
+        log.live(Duration.ofDays(5));
+        for (int day = 0; day < 3; day++) {
+            log.append("other=public@1");
+            log.merge();
+        }
+
+        log.live(Duration.ofDays(5));
+
+        assertThat(log.audit().orphanObjects()).isEqualTo(3);
+    }
+
+    @Test
+    void keyFileIsBuiltAgainAfterThePassAlthoughTheTombstoneStays() {
+        log.configure("delete.retention.ms", "" + Long.MAX_VALUE);
+        log.append("other=public@1");
+        log.merge();
+        log.append("person=secret@1", "person=secret@1");
+        log.live(Duration.ofDays(2));
+        log.erase("person");
+
+        log.live(Duration.ofDays(2));
+
+        assertThat(KeyFileList.read(log.items(), log.partition).files())
+                .extracting(KeyFile::entries)
+                .as("the other key and the tombstone")
+                .containsExactly(2);
+    }
+
+    /** Release 0.9.0 gives a stale key file a new time when it joins the file with new entries. */
+    @Test
+    void hashGoesAlthoughItsKeyFileLooksNewerThanTheErasure() {
+        log.append("person=secret@1", "other=public@1");
+        log.erase("person");
+        log.live(Duration.ofHours(2));
+        KeyFileList list = KeyFileList.read(log.items(), log.partition);
+        KeyFile file = list.files().get(0);
+        long laterMs = log.now().plus(Duration.ofDays(2)).toEpochMilli();
+        KeyFile joined = new KeyFile(file.id(), file.from(), file.end(), file.entries(), file.checksum(), laterMs);
+        assertThat(new KeyFileList(list.topic(), list.merged(), List.of(joined), list.stored())
+                        .write(log.items(), log.partition))
+                .isPresent();
+
+        log.live(Duration.ofDays(5));
+
+        assertThat(storedBytes()).contains(hashOf("other")).doesNotContain(hashOf("person"));
     }
 
     @Test

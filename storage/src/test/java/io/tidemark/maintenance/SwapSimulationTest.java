@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.audit.AuditRule;
+import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -53,9 +54,21 @@ final class SwapSimulationTest {
     @Test
     void joinsTrimsAndPassesLoseNothingAndBringNothingBack() throws InterruptedException {
         List<Integer> joins = new ArrayList<>();
-        SeededTestRunner.forEach(6, 60, seed -> joins.add(new Simulation(seed).run()));
+        SeededTestRunner.forEach(6, 60, seed -> joins.add(new Simulation(seed, /* erases= */ false).run()));
 
         assertThat(joins).as("joins under faults").anyMatch(count -> count > 0);
+    }
+
+    @Test
+    void erasuresRemoveExactlyTheOrderedRecords() throws InterruptedException {
+        List<Integer> erased = new ArrayList<>();
+        SeededTestRunner.forEach(4, 60, seed -> {
+            Simulation simulation = new Simulation(seed, /* erases= */ true);
+            simulation.run();
+            erased.add(simulation.erasedUnderFaults);
+        });
+
+        assertThat(erased).as("records that were erased under faults").anyMatch(count -> count > 0);
     }
 
     private static final class Simulation {
@@ -64,6 +77,7 @@ final class SwapSimulationTest {
         private static final int TIMES = 60;
 
         private final Random random;
+        private final boolean erases;
         private final boolean compacts;
         private final CompactedTopicEnvironment log;
         private final ActorScheduler scheduler;
@@ -74,10 +88,12 @@ final class SwapSimulationTest {
         private List<String> objects = List.of();
         private boolean isOver;
         private int joins;
+        private int erasedUnderFaults;
 
-        Simulation(long seed) {
+        Simulation(long seed, boolean erases) {
+            this.erases = erases;
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
-            this.compacts = random.nextInt(3) > 0;
+            this.compacts = random.nextInt(3) > (erases ? 1 : 0);
             this.log = new CompactedTopicEnvironment(
                     seed,
                     "cleanup.policy",
@@ -108,6 +124,10 @@ final class SwapSimulationTest {
             assertThat(log.audit().findings())
                     .allMatch(finding -> finding.rule() == AuditRule.ORPHANS_ARE_DELETED
                             || finding.detail().endsWith(".keys is damaged"));
+            erasedUnderFaults = (int) gone.stream()
+                    .filter(record -> log.isOrdered(record)
+                            && record.offset() >= log.offsets().low())
+                    .count();
             log.open().forEach(producer -> log.end(producer, true));
             for (int run = 0; run < 14; run++) {
                 backUp();
@@ -127,7 +147,21 @@ final class SwapSimulationTest {
                     .noneMatch(segment -> segment.isReservation()
                             || segment.hasRecordsBelow(log.offsets().low())
                             || isCovered(segment));
+            if (erases) {
+                checkErasures();
+            }
             return joinsUnderFaults;
+        }
+
+        private void checkErasures() {
+            assertThat(existing()).noneMatch(log::isOrdered);
+            assertThat(ErasureOrders.read(log.items(), log.partition).orders()).isEmpty();
+            log.setPolicy("compact");
+            for (int run = 0; run < 3; run++) {
+                log.passes(Duration.ofHours(25));
+                assertThat(log.runDue(StoreInterceptor.NONE).failed()).isEmpty();
+                log.assertConsistent("compacted after the erasures");
+            }
         }
 
         private void backUp() {
@@ -168,7 +202,7 @@ final class SwapSimulationTest {
         }
 
         private void write() {
-            int firstCompacted = compacts ? random.nextInt(ROUNDS / 2) : -1;
+            int firstCompacted = compacts ? random.nextInt(erases ? ROUNDS : ROUNDS / 2) : -1;
             for (int round = 0; round < ROUNDS; round++) {
                 changeIndex(round);
                 if (round == firstCompacted) {
@@ -180,6 +214,9 @@ final class SwapSimulationTest {
                 log.append(record(round), record(round), record(round));
                 if (random.nextInt(3) == 0) {
                     log.appendIn(new ProducerEpoch(round, (short) 0), record(round), record(round));
+                }
+                while (erases && random.nextInt(3) == 0) {
+                    log.erase("k" + random.nextInt(14));
                 }
                 pause(random.nextInt(60));
                 if (random.nextInt(7) == 0) {
@@ -224,7 +261,10 @@ final class SwapSimulationTest {
         }
 
         private void maintain(SimulatedProcess process) {
-            MaintenanceRequest request = switch (random.nextInt(9)) {
+            MaintenanceRequest request = switch (random.nextInt(erases ? 12 : 9)) {
+                case 9, 10 ->
+                    new MaintenanceRequest(
+                            Duration.ofMinutes(10), Set.of(MaintenanceStepName.ERASE), Set.of(log.topic.name()));
                 case 0 -> new MaintenanceRequest(Duration.ofMinutes(10), Set.of(MaintenanceStepName.SWEEP), Set.of());
                 case 5, 6 ->
                     new MaintenanceRequest(
@@ -298,7 +338,8 @@ final class SwapSimulationTest {
             joins += before.size() == segments.size() && segments.stream().anyMatch(this::isCovered) ? 1 : 0;
             Set<StoredRecord> existing = Set.copyOf(existing());
             assertThat(existing).noneMatch(gone::contains);
-            assertThat(compacts ? log.requiredRecords() : log.sentRecords()).allMatch(existing::contains);
+            assertThat(compacts ? log.requiredRecords() : log.sentRecords())
+                    .allMatch(record -> existing.contains(record) || log.isOrdered(record));
             seen.addAll(existing);
             seen.stream().filter(record -> !existing.contains(record)).forEach(gone::add);
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.AbortedTransaction;
+import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OpenTransactions;
@@ -23,6 +24,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.record.TransactionResult;
@@ -34,8 +36,10 @@ import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,6 +110,30 @@ final class LogRepairTest {
         assertThat(live.maintain(StoreInterceptor.NONE).failed())
                 .as("the bucket has its owner")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lostTombstoneFailsItsErasureUnlessAllEarlierRecordsAreLostToo(boolean hasEarlierRecord) {
+        String key = "k".repeat(LARGE);
+        if (hasEarlierRecord) {
+            live.append(10, key);
+            live.merge();
+        }
+        long tombstone = TestEnvironment.value(
+                live.process().erasures().erase(RestorableLog.ORDERS, Bytes.utf8(key), RequestDeadline.NONE));
+        live.append(10, "later");
+        ObjectStore bucket = live.bucket(StoreInterceptor.NONE);
+        bucket.delete(
+                bucket.list("data/", "", 100).stream().map(StoredObject::key).toList());
+
+        RepairPlan plan = live.repair(ALONE).get(0);
+
+        assertThat(plan.failedErasures()).isEqualTo(hasEarlierRecord ? List.of(tombstone) : List.of());
+        assertThat(live.maintain(StoreInterceptor.NONE).failed()).hasSize(hasEarlierRecord ? 1 : 0);
+        assertThat(ErasureOrders.read(live.env.items(), live.partition).in(ErasureOrders.State.FAILED))
+                .hasSize(hasEarlierRecord ? 1 : 0);
+        assertThat(live.records()).hasSize(hasEarlierRecord ? 2 : 1);
     }
 
     @Test

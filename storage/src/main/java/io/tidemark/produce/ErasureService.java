@@ -1,0 +1,157 @@
+package io.tidemark.produce;
+
+import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureOrders.Order;
+import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ConflictRetry;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Takes orders to erase the history of a key, and says how far they are. Maintenance carries them out. Thread-safe. */
+public record ErasureService(
+        RecordProduceService records,
+        TopicAndPartitionFinder partitions,
+        PartitionHeadStore heads,
+        RuntimeEnvironment environment,
+        Consumer<TopicPartition> appendListener) {
+    private static final int MAX_ATTEMPTS = 10;
+
+    /**
+     * The orders of a partition that have not ended.
+     *
+     * @param erasing how many may still have records to remove
+     * @param tombstones how many have only their tombstone left
+     * @param oldestMs when the oldest of them all was given
+     * @param offsets the tombstones of those that have not failed, if the caller has asked for them
+     */
+    public record Status(int erasing, int tombstones, int failed, long oldestMs, Optional<List<Long>> offsets) {}
+
+    /**
+     * Appends a tombstone, and stores an order for it. Returns its offset. After a failure the tombstone may be there without an
+     * order. It then erases nothing, and the next order for its key removes it.
+     */
+    public ResultOrError<Long> erase(TopicPartition partition, Bytes key, RequestDeadline deadline) {
+        return PartitionErrorConverter.guard(
+                partition,
+                () -> partitions.findWritableNow(partition).then(found -> erase(found, partition, key, deadline)));
+    }
+
+    private ResultOrError<Long> erase(
+            ResolvedPartition found, TopicPartition partition, Bytes key, RequestDeadline deadline) {
+        if (!new StoreLayout(heads.items(), environment.clock()).allowsSwaps()) {
+            return ResultOrError.failure(
+                    KafkaError.POLICY_VIOLATION,
+                    "To erase a history, the data needs layout 5. Run `tidemark migrate` first; see docs/upgrading.md.");
+        }
+        if (ErasureOrders.read(heads.items(), found.id()).orders().size() >= ErasureOrders.MAX_ORDERS) {
+            return full();
+        }
+        NewRecord tombstone =
+                new NewRecord(environment.clock().millis(), Optional.of(key), Optional.empty(), List.of());
+        ProduceRecordsRequest request = new ProduceRecordsRequest(
+                partition.topic(),
+                List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.of(partition.partition()), tombstone)),
+                Optional.empty(),
+                Optional.empty());
+        // A new topic of the same name must not get the tombstone, because the order goes to this one.
+        return records.produce(request.within(deadline), found.topic()).get(0).then(stored -> {
+            appendListener.accept(partition);
+            return store(found, new Order(stored.offset(), stored.timestampMs(), 0, stored.timestampMs()));
+        });
+    }
+
+    /** The head comes first: maintenance reads the orders, and the sweep deletes early, only if it has {@code erased}. */
+    private ResultOrError<Long> store(ResolvedPartition found, Order order) {
+        PartitionId id = found.id();
+        Optional<ErasureOrders> stored =
+                ConflictRetry.succeeds(environment, MAX_ATTEMPTS, () -> raiseErased(id, order.offset() + 1))
+                        ? ErasureOrders.update(heads.items(), id, environment, old -> add(old, order))
+                        : Optional.empty();
+        if (stored.isEmpty()) {
+            return ResultOrError.failure(
+                    KafkaError.REQUEST_TIMED_OUT,
+                    "The tombstone has no order, because other requests kept changing the partition. Send the request again.");
+        }
+        if (!stored.get().orders().contains(order)) {
+            return full();
+        }
+        PartitionMaintenanceTask due = PartitionMaintenanceTask.exactly(
+                found.topic().name(), id, environment.clock().instant());
+        heads.items().put(due.key(), due.encode(), List.of());
+        return ResultOrError.of(order.offset());
+    }
+
+    private boolean raiseErased(PartitionId partition, long end) {
+        return heads.read(partition)
+                .filter(head -> head.offsets().erased() >= end
+                        || heads.update(partition, head.raiseErased(end)) instanceof ConditionalWriteResult.Applied)
+                .isPresent();
+    }
+
+    private static ErasureOrders add(ErasureOrders old, Order order) {
+        return old.with(Stream.concat(old.where(other -> other.offset() != order.offset()).stream(), Stream.of(order))
+                .limit(ErasureOrders.MAX_ORDERS)
+                .toList());
+    }
+
+    private static ResultOrError<Long> full() {
+        return ResultOrError.failure(
+                KafkaError.POLICY_VIOLATION,
+                "The partition has " + ErasureOrders.MAX_ORDERS + " unfinished erasures, which is the limit. An erasure"
+                        + " ends delete.retention.ms after its pass. Wait for that, or lower this config.");
+    }
+
+    /** Returns the status of those of these partitions that have orders. */
+    public Map<Integer, Status> status(Topic topic, List<Integer> numbers, boolean withOffsets) {
+        Map<Integer, Status> found = new HashMap<>();
+        for (int from = 0; from < numbers.size(); from += ItemStore.MAX_KEYS) {
+            Map<ItemKey, PartitionId> some = numbers.stream()
+                    .skip(from)
+                    .limit(ItemStore.MAX_KEYS)
+                    .map(topic::partition)
+                    .collect(Collectors.toMap(ErasureOrders::key, id -> id));
+            heads.items().getAll(some.keySet()).forEach((key, item) -> {
+                PartitionId id = Objects.requireNonNull(some.get(key));
+                ErasureOrders stored = ErasureOrders.decode(id, item);
+                if (!stored.orders().isEmpty()) {
+                    found.put(id.partition(), statusOf(stored, withOffsets));
+                }
+            });
+        }
+        return found;
+    }
+
+    private static Status statusOf(ErasureOrders stored, boolean withOffsets) {
+        List<Order> sound = stored.where(order -> order.state() != State.FAILED);
+        return new Status(
+                stored.where(Order::needsPass).size(),
+                stored.in(State.ERASED).size(),
+                stored.in(State.FAILED).size(),
+                stored.orders().get(0).orderedMs(),
+                Optional.of(sound.stream().map(Order::offset).toList()).filter(any -> withOffsets));
+    }
+}

@@ -1,0 +1,504 @@
+package io.tidemark.maintenance;
+
+import static io.tidemark.maintenance.CompactedTopicEnvironment.DAY;
+import static io.tidemark.maintenance.CompactedTopicEnvironment.ORDERS;
+import static io.tidemark.maintenance.MaintenanceStepName.ERASE;
+import static io.tidemark.maintenance.MaintenanceStepName.MERGE;
+import static io.tidemark.maintenance.MaintenanceStepName.SEAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Exhaustive;
+import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureOrders.Order;
+import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.FaultInjector.Stop;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.TopicConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of an erasure, one at a time. {@link ErasingTest} searches the bytes, and {@link SwapSimulationTest} mixes all. */
+@ResourceLock(SilencedLogger.LOCK)
+final class EraseKeysStepTest {
+    @RegisterExtension
+    static final SilencedLogger LOG = SilencedLogger.of("io.tidemark");
+
+    private static final ProducerEpoch PRODUCER = new ProducerEpoch(7, (short) 0);
+
+    private CompactedTopicEnvironment log = newLog();
+
+    private static CompactedTopicEnvironment newLog() {
+        return new CompactedTopicEnvironment(1, "cleanup.policy", "delete", TopicConfig.KEY_INDEX, "true");
+    }
+
+    /** Three segments with the offsets 0 to 8. The key k has the offsets 0, 2, 3, 5, 6 and 8. */
+    private void fill() {
+        for (int i = 0; i < 3; i++) {
+            log.append("k=v@" + (30 - i), "other=v@" + (10 + i));
+            log.append("k=w@" + (20 + i));
+            log.merge();
+        }
+    }
+
+    private ErasureOrders stored() {
+        return ErasureOrders.read(log.items(), log.partition);
+    }
+
+    private List<State> states() {
+        return stored().orders().stream().map(Order::state).toList();
+    }
+
+    private void store(List<Order> orders) {
+        assertThat(ErasureOrders.update(log.items(), log.partition, log.environment(), old -> old.with(orders)))
+                .isPresent();
+    }
+
+    private MaintenanceReport runDue() {
+        return log.runDue(StoreInterceptor.NONE);
+    }
+
+    private ResultOrError<Long> order(StoreInterceptor calls) {
+        return log.process(calls).erasures().erase(ORDERS, Bytes.utf8("k"), RequestDeadline.NONE);
+    }
+
+    private static boolean isNewSegment(StoreCall call) {
+        return call.kind() == StoreCall.CallType.BEGIN_OBJECT;
+    }
+
+    @ParameterizedTest
+    @EnumSource(CompressionCodec.class)
+    void nextRunRemovesOnlyTheEarlierRecordsWithExactlyTheKey(CompressionCodec codec) {
+        log.append(codec, "k=1@9", "K=v@2", "=keyless@3", "k@4", "kk=v@5", "other=v@6", "other@7", "k=2@8");
+        long tombstone = log.erase("k");
+        log.append("k=later@1");
+
+        assertThat(runDue().failed()).isEmpty();
+
+        assertThat(log.existingOffsets()).containsExactly(1L, 2L, 4L, 5L, 6L, tombstone, 9L);
+        assertThat(log.offsets().cleaned()).isOne();
+        log.assertConsistent("after the pass");
+    }
+
+    @Test
+    void tombstoneStaysForTheDeleteRetentionAndThenNothingIsDue() {
+        fill();
+        long tombstone = log.erase("k");
+        runDue();
+
+        log.live(Duration.ofHours(23));
+        assertThat(log.existingOffsets()).containsExactly(1L, 4L, 7L, tombstone);
+        assertThat(states()).containsExactly(State.ERASED);
+        log.live(Duration.ofHours(2));
+        assertThat(log.existingOffsets()).containsExactly(1L, 4L, 7L);
+        assertThat(states()).isEmpty();
+        log.assertConsistent("at the end");
+        log.assertRangesEqualAScan("at the end");
+        log.live(DAY.multipliedBy(3));
+        assertThat(log.swept().queueEntriesRestored()).isZero();
+    }
+
+    @Test
+    void tombstoneStaysForEverWithTheLargestDeleteRetention() {
+        log.configure("delete.retention.ms", "" + Long.MAX_VALUE);
+        log.append("k=v@1");
+        log.erase("k");
+
+        log.live(DAY.multipliedBy(2));
+
+        assertThat(log.existingOffsets()).containsExactly(1L);
+    }
+
+    @Test
+    void timeOfTheAppendNamesTheTombstoneToo() {
+        log.append("k=v@1");
+        log.configure("message.timestamp.type", "LogAppendTime");
+        order(new FaultInjector().beforeEach((call, number) -> log.passes(Duration.ofMillis(1))));
+
+        assertThat(runDue().failed()).isEmpty();
+
+        assertThat(log.existingOffsets()).containsExactly(1L);
+    }
+
+    @Test
+    void longKeysThatDifferOnlyAtTheirEndAreToldApart() {
+        String start = "k".repeat(9_000);
+        log.append(start + "1=v@1", start + "2=v@1");
+        log.erase(start + "1");
+
+        runDue();
+
+        assertThat(log.existingOffsets()).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void passWaitsForAnOpenTransactionAndKeepsEachOutcome() {
+        String keyOfACommitMarker = "\0\0\0\1";
+        log.appendIn(PRODUCER, keyOfACommitMarker + "=committed@1", "other=committed@1");
+        long commit = log.end(PRODUCER, true);
+        ProducerEpoch second = new ProducerEpoch(8, (short) 0);
+        log.appendIn(second, keyOfACommitMarker + "=aborted@1", "other=aborted@1");
+        long tombstone = log.erase(keyOfACommitMarker);
+
+        log.live(Duration.ofHours(3));
+        assertThat(log.existingOffsets()).containsExactly(0L, 1L, 3L, 4L, tombstone);
+        log.passes(Duration.ofHours(1));
+        assertThat(runDue().lags().oldestDue()).contains(Duration.ofHours(4));
+        long abort = log.end(second, false);
+        log.live(Duration.ofHours(1));
+
+        assertThat(log.fetchAll(0, 1 << 20))
+                .extracting(record -> record.offset())
+                .containsExactly(1L, commit, 4L, tombstone, abort);
+        assertThat(log.readFrom(log)).extracting(record -> record.offset()).containsExactly(1L, tombstone);
+        log.assertConsistent("after the pass");
+    }
+
+    @Test
+    void stoppedPassGoesOnInsideAJoinAndKeepsTheTombstoneOfAnEarlierOrder() {
+        log.append("k=v@1");
+        log.erase("k");
+        log.run(Set.of(SEAL, MERGE));
+        fill();
+        long second = log.erase("k");
+        log.run(Set.of(SEAL, MERGE));
+
+        for (int segments = 0; segments < 2; segments++) {
+            log.run(
+                    new FaultInjector()
+                            .beforeFirst(EraseKeysStepTest::isNewSegment, () -> log.passes(Duration.ofMinutes(11))),
+                    ERASE);
+        }
+        assertThat(states()).containsExactly(State.ERASED, State.RUNNING);
+        assertThat(log.existingOffsets()).containsExactly(1L, 3L, 5L, 6L, 7L, 8L, 9L, 10L, second);
+        for (int i = 0; i < 3; i++) {
+            log.run(Set.of(MaintenanceStepName.JOIN));
+            log.passes(Duration.ofHours(3));
+        }
+        assertThat(log.segments()).hasSize(1);
+        log.run(Set.of(ERASE));
+
+        assertThat(log.existingOffsets()).containsExactly(1L, 3L, 6L, 9L, second);
+        log.live(DAY.multipliedBy(2));
+        assertThat(log.existingOffsets()).containsExactly(3L, 6L, 9L);
+    }
+
+    @Test
+    void resumedPassDoesNotReadItsFinishedSegmentsAgain() {
+        fill();
+        log.erase("k");
+        log.run(Set.of(SEAL, MERGE));
+        log.run(
+                new FaultInjector()
+                        .beforeFirst(EraseKeysStepTest::isNewSegment, () -> log.passes(Duration.ofMinutes(11))),
+                ERASE);
+        String finished = log.segments().get(0).objectKey(log.partition);
+        FaultInjector calls = new FaultInjector();
+
+        log.run(calls, ERASE);
+
+        assertThat(calls.calls()).filteredOn(EraseKeysStepTest::isNewSegment).hasSize(2);
+        assertThat(calls.calls()).noneMatch(call -> call.key().equals(finished));
+    }
+
+    @Test
+    void nextPassWaitsTenTimesAsLongAsTheLastOneRanWithoutALag() {
+        log.append("k=v@1", "other=v@1");
+        log.erase("k");
+        log.run(Set.of(SEAL, MERGE));
+        log.run(
+                new FaultInjector()
+                        .beforeFirst(EraseKeysStepTest::isNewSegment, () -> log.passes(Duration.ofMinutes(9))),
+                ERASE);
+        log.erase("other");
+        runDue();
+
+        log.passes(Duration.ofMinutes(89));
+        assertThat(log.run(Set.of(ERASE)).lags().oldestDue()).isEmpty();
+        assertThat(states()).containsExactly(State.ERASED, State.WAITING);
+        log.passes(Duration.ofMinutes(11));
+        runDue();
+        assertThat(states()).containsExactly(State.ERASED, State.ERASED);
+    }
+
+    @Test
+    void damagedSegmentStopsThePassAndItsLagGrows() {
+        fill();
+        log.damageObject(log.segments().get(1).objectKey(log.partition), 70);
+        log.erase("k");
+        log.passes(Duration.ofHours(1));
+        runDue();
+
+        // Each failed run renews the entry in the queue, so that alone shows about an hour.
+        for (int hours = 2; hours <= 3; hours++) {
+            log.passes(Duration.ofHours(1));
+            MaintenanceReport report = runDue();
+
+            assertThat(report.failed()).anyMatch(failure -> failure.step().orElseThrow() == ERASE);
+            assertThat(report.lags().oldestDue()).contains(Duration.ofHours(hours));
+        }
+    }
+
+    /** A restored table can have an order for an offset that another record takes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"other@6", "other=value@5", "@5"})
+    void orderForAnotherRecordFailsOnceAndErasesNothing(String record) {
+        log.append("other=v@1", "k=v@1");
+        log.append(record);
+        long tombstone = log.erase("k");
+        store(List.of(
+                new Order(2, 5, 0, log.clock().millis()), stored().orders().get(0)));
+        log.passes(Duration.ofSeconds(1));
+
+        assertThat(runDue().failed()).singleElement().asString().contains("offsets [2]");
+        log.live(Duration.ofHours(1));
+
+        assertThat(log.existingOffsets()).containsExactly(0L, 2L, tombstone);
+        assertThat(states()).containsExactly(State.FAILED, State.ERASED);
+        log.passes(DAY.multipliedBy(30));
+        log.live(Duration.ofHours(1));
+        assertThat(states()).isEmpty();
+        assertThat(log.existingOffsets()).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void orderBelowTheLogStartEnds() {
+        log.append("k=v@1");
+        log.erase("k");
+        log.append("k=later@1");
+        log.deleteBefore(2);
+
+        assertThat(runDue().failed()).isEmpty();
+
+        assertThat(states()).isEmpty();
+        assertThat(log.existingOffsets()).containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void orderWhoseTombstoneACompactionHasRemovedEndsWithoutAFailure(boolean compactionStops) {
+        log.append("k=v@1");
+        log.erase("k");
+        log.merge();
+        log.append("k=later@1");
+        log.merge();
+        log.setPolicy("compact");
+        log.run(new FaultInjector().fail(call -> compactionStops && call.isHeadUpdate()), MaintenanceStepName.COMPACT);
+        assertThat(log.existingOffsets()).containsExactly(2L);
+        assertThat(log.offsets().cleaned()).isEqualTo(compactionStops ? 0 : 3);
+
+        log.live(DAY.multipliedBy(2));
+
+        assertThat(states()).isEmpty();
+        assertThat(log.existingOffsets()).containsExactly(2L);
+    }
+
+    @Test
+    void laterCompactionBringsNoDeletedKeyBack() {
+        log.append("deleted=v@1", "k=v@1");
+        log.merge();
+        log.append("deleted@2", "stays=v@2");
+        log.erase("k");
+        log.live(DAY.multipliedBy(2));
+
+        log.setPolicy("compact");
+        log.live(DAY.multipliedBy(3));
+
+        assertThat(log.existingOffsets()).containsExactly(3L);
+    }
+
+    @Test
+    void timeIndexGetsThePlacesOfTheNewSegment() {
+        log.append("other=v@1", "k=v@2", "other=v@3");
+        log.merge();
+        log.live(Duration.ofHours(1));
+        log.erase("k");
+
+        runDue();
+
+        LogSegment first = log.segments().get(0);
+        assertThat(log.itemsOf(log.partition))
+                .filteredOn(entry -> entry.key().sortKey().startsWith("I"))
+                .anyMatch(entry ->
+                        TimeIndexEntry.decode(entry.key(), entry.item()).hasPlacesIn(first));
+    }
+
+    /** The maintenance of 0.9.0 takes the entries of the queue, and sees nothing to do. */
+    @Test
+    void sweepQueuesAPartitionThatHasOrders() {
+        log.append("k=v@1");
+        log.merge();
+        log.erase("k");
+        log.run(Set.of(
+                SEAL, MERGE, MaintenanceStepName.JOIN, MaintenanceStepName.INDEX_KEYS, MaintenanceStepName.ADD_PLACES));
+        log.scan().keySet().stream()
+                .filter(key -> key.sortKey().startsWith("due#"))
+                .forEach(key -> log.items().delete(key, List.of()));
+
+        assertThat(log.swept().queueEntriesRestored()).isOne();
+        log.passes(PartitionMaintenanceTask.STEP);
+        runDue();
+
+        assertThat(log.existingOffsets()).containsExactly(1L);
+    }
+
+    @Test
+    void partitionWithoutAnOrderCostsNoRequestAndANullValueErasesNothing() {
+        log.append("k=v@1", "k@2");
+        FaultInjector calls = new FaultInjector();
+
+        for (int day = 0; day < 3; day++) {
+            log.passes(Duration.ofHours(25));
+            log.runDue(calls);
+        }
+
+        assertThat(calls.calls()).isNotEmpty().noneMatch(call -> call.isFor(ErasureOrders.key(log.partition)));
+        assertThat(log.existingOffsets()).containsExactly(0L, 1L);
+        assertThat(log.offsets().cleaned()).isZero();
+    }
+
+    @Test
+    void orderAboveTheLimitIsRefusedWithoutATombstone() {
+        store(LongStream.range(0, ErasureOrders.MAX_ORDERS - 1)
+                .mapToObj(i -> new Order(100 + i, 1, 0, 1))
+                .toList());
+        assertThat(order(StoreInterceptor.NONE)).isEqualTo(ResultOrError.of(0L));
+
+        assertThat(order(StoreInterceptor.NONE)).asString().contains("2000 unfinished erasures");
+        assertThat(log.offsets().high()).isOne();
+    }
+
+    @Test
+    void orderIsRefusedBeforeLayout5() {
+        log.keepLayout2();
+
+        assertThat(order(StoreInterceptor.NONE)).asString().contains("tidemark migrate");
+        assertThat(log.offsets().high()).isZero();
+    }
+
+    @Test
+    @Exhaustive
+    void ordersThatMeetAreBothStored() {
+        for (int at = 1; ; at++) {
+            log = newLog();
+            log.append("k=v@1", "other=v@1", "stays=v@1");
+            FaultInjector calls = new FaultInjector()
+                    .beforeCall(
+                            at,
+                            () -> CompactedTopicEnvironment.value(
+                                    log.process().erasures().erase(ORDERS, Bytes.utf8("other"), RequestDeadline.NONE)));
+            assertThat(order(calls)).isInstanceOf(ResultOrError.Success.class);
+            if (!calls.triggered()) {
+                assertThat(at).isGreaterThan(8);
+                return;
+            }
+
+            assertThat(log.offsets().erased()).isEqualTo(5);
+            runDue();
+            assertThat(log.existingOffsets()).as("call %d", at).containsExactly(2L, 3L, 4L);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Loss.class)
+    @Exhaustive
+    void repeatedRequestErasesAfterAFailureOfAnyCall(Loss loss) {
+        for (int at = 1; ; at++) {
+            log = newLog();
+            log.append("k=v@1", "stays=v@1");
+            FaultInjector calls = new FaultInjector().lose(at, loss);
+            if (order(calls) instanceof ResultOrError.Failure) {
+                CompactedTopicEnvironment.value(order(StoreInterceptor.NONE));
+            }
+            calls.applyLateCalls();
+
+            log.live(Duration.ofHours(27));
+
+            assertThat(log.existingOffsets()).as("call %d", at).containsExactly(1L);
+            assertThat(states()).isEmpty();
+            if (!calls.triggered()) {
+                return;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    @Exhaustive
+    void nextRunsCompleteTheErasureAfterACrashAtAnyCall(Stop stop) {
+        atEachCall(at -> {
+            try {
+                log.run(new FaultInjector().stopAt(at, stop), ERASE);
+            } catch (StoreUnavailableException stopped) {
+                assertThat(stopped).hasMessageContaining("call");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"erase", "join", "compact"})
+    @Exhaustive
+    void anotherRunAtAnyCallChangesNothingElse(String step) {
+        atEachCall(at -> {
+            FaultInjector calls = new FaultInjector().beforeCall(at, () -> {
+                log.setPolicy(step.equals("compact") ? "compact" : "delete");
+                log.run(Set.of(MaintenanceStepName.parse(step).orElseThrow()));
+            });
+            assertThat(log.run(calls, ERASE).failed()).as("call %d", at).isEmpty();
+        });
+    }
+
+    /** One run makes the pass, and removes the tombstone too. */
+    private void atEachCall(Consumer<Integer> disturbedRun) {
+        FaultInjector counted = new FaultInjector();
+        prepareOneRun();
+        log.run(counted, ERASE);
+        assertThat(states()).isEmpty();
+        for (int at = 1; at <= counted.count(); at++) {
+            prepareOneRun();
+            disturbedRun.accept(at);
+            log.assertConsistent("after call " + at);
+
+            log.live(Duration.ofHours(2));
+
+            assertThat(log.existingOffsets()).as("call %d", at).containsExactly(1L, 3L, 5L, 7L);
+            assertThat(states()).isEmpty();
+            log.assertConsistent("at rest, call " + at);
+        }
+    }
+
+    private void prepareOneRun() {
+        log = newLog();
+        log.configure("delete.retention.ms", "0");
+        for (int i = 0; i < 4; i++) {
+            log.append("k=v@" + (9 - i), "other" + i + "=v@" + i);
+            log.merge();
+        }
+        // A later join finds the segments settled.
+        log.run(Set.of(MaintenanceStepName.JOIN, MaintenanceStepName.INDEX_KEYS));
+        log.passes(Duration.ofHours(3));
+        log.erase("k");
+        log.run(Set.of(SEAL, MERGE));
+    }
+}
