@@ -816,6 +816,38 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/keys:erase:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    post:
+      operationId: eraseKey
+      tags: [admin]
+      summary: Erase the history of one key in one partition
+      description: |
+        Appends a tombstone, and stores an order for it. Maintenance then removes each earlier record of this partition
+        that has exactly this key, and `delete.retention.ms` later the tombstone. All other records stay. This cannot be undone.
+        After a failure, send the request again. The data needs layout 5, and a partition can have 2,000 unfinished erasures.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Erasure"
+      responses:
+        "200":
+          description: the order is stored
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ErasureAnswer"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/records:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -4050,6 +4082,20 @@ components:
             indexed: {type: integer, format: int64, minimum: 0}
             missing: {type: integer, format: int64, minimum: 0, description: "merged but not indexed, so a read by key scans them"}
             recent: {type: integer, format: int64, minimum: 0, description: "not merged yet; until then they have small filters, or are scanned"}
+        erasures:
+          description: Only while the partition has unfinished erasures of `keys:erase`. Each counts in one of the first three fields.
+          type: object
+          required: [erasing, tombstones, failed, oldest_timestamp]
+          properties:
+            erasing: {type: integer, minimum: 0, description: "their earlier records are not all removed yet"}
+            tombstones: {type: integer, minimum: 0, description: "only their tombstone is left"}
+            failed: {type: integer, minimum: 0, description: "their tombstone was lost, so they must be repeated; shown for 30 days"}
+            oldest_timestamp: {type: integer, format: int64, description: "when the oldest was ordered, in epoch milliseconds"}
+            offsets:
+              description: The tombstones of those that have not failed. A list of partitions leaves this out.
+              type: array
+              items:
+                $ref: "#/components/schemas/Offset"
         replicas: {$ref: "#/components/schemas/Related"}
         reassignment: {$ref: "#/components/schemas/Related"}
       additionalProperties: false
@@ -5512,6 +5558,28 @@ components:
                 description: only for errors
                 type: string
             additionalProperties: false
+      additionalProperties: false
+    Erasure:
+      type: object
+      required: [partition_id, key]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        key:
+          description: The stored bytes, as in a write. Give a key that has a schema with the type BINARY.
+          allOf:
+            - $ref: "#/components/schemas/Payload"
+      additionalProperties: false
+    ErasureAnswer:
+      type: object
+      required: [partition_id, offset]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          description: the offset of the tombstone
+          allOf:
+            - $ref: "#/components/schemas/Offset"
       additionalProperties: false
     Deletion:
       type: object

@@ -205,6 +205,14 @@ def run_account():
         output([*command(language, "account"), "a-1", "-30", payments[-1]["id"]])
     assert len(stored_in("accounts")) == 4 + len(LANGUAGES)
     print("libraries: of six withdrawals at once, the three that are covered are stored")
+    partition = next(each["partition_id"] for each in stored_in("accounts") if each["key"]["data"] == "a-1")
+    for language in LANGUAGES:
+        erasure = {"partition_id": partition, "key": {"type": "STRING", "data": "a-1"}}
+        call("POST", "/topics/accounts/keys:erase", erasure)
+        [(text, status)] = at_once([[*command(language, "account"), "a-1", "-1", f"late-{language}"]])
+        assert status == 1 and "overdrawn" in text, text
+        output([*command(language, "account"), "a-1", "10", f"new-{language}"])
+    print("libraries: an erased account starts again at 0")
 
 
 def run_chat():

@@ -46,7 +46,8 @@ locals {
         "dynamodb:PutItem", "dynamodb:UpdateItem", "dynamodb:DeleteItem",
       ]
       # A subscription can begin at a time. To find its first record, the function reads a batch.
-      objects = { data = ["s3:GetObject"], segments = ["s3:GetObject"] }
+      # The tombstone of an erasure is an object if its key is long.
+      objects = { data = ["s3:GetObject", "s3:PutObject"], segments = ["s3:GetObject"] }
       lists   = true
       extra   = []
     }

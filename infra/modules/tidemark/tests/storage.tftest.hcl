@@ -217,7 +217,7 @@ run "own_keys_encrypt_everything" {
         if startswith(s.Action[0], "kms:")
       ])
       } == {
-      admin        = "a:Decrypt b:Decrypt"
+      admin        = "a:Decrypt b:Decrypt+GenerateDataKey"
       transactions = "a:Decrypt"
       schemas      = "a:Decrypt"
       lookup       = "a:Decrypt b:Decrypt"

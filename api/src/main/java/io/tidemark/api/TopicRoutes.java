@@ -9,8 +9,10 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.DeleteRecordsJson;
+import io.tidemark.api.json.ErasureJson;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
 import io.tidemark.log.DeleteRecordsRequest;
@@ -39,17 +41,18 @@ final class TopicRoutes {
     }
 
     Map<String, RouteHandler> byId() {
-        return Map.of(
-                "listClusters", this::listClusters,
-                "getCluster", this::getCluster,
-                "listTopics", this::listTopics,
-                "createTopic", this::createTopic,
-                "getTopic", this::getTopic,
-                "updateTopic", this::updateTopic,
-                "deleteTopic", this::deleteTopic,
-                "listPartitions", this::listPartitions,
-                "getPartition", this::getPartition,
-                "deleteRecords", this::deleteRecords);
+        return Map.ofEntries(
+                Map.entry("listClusters", this::listClusters),
+                Map.entry("getCluster", this::getCluster),
+                Map.entry("listTopics", this::listTopics),
+                Map.entry("createTopic", this::createTopic),
+                Map.entry("getTopic", this::getTopic),
+                Map.entry("updateTopic", this::updateTopic),
+                Map.entry("deleteTopic", this::deleteTopic),
+                Map.entry("listPartitions", this::listPartitions),
+                Map.entry("getPartition", this::getPartition),
+                Map.entry("deleteRecords", this::deleteRecords),
+                Map.entry("eraseKey", this::eraseKey));
     }
 
     private ApiReply listClusters(ApiRequest request) {
@@ -136,12 +139,14 @@ final class TopicRoutes {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                 .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                 .toList();
-        return ApiReply.json(
-                200,
-                resources.partitions(
-                        topic,
-                        status(partitions),
-                        service.tidemark().keyIndexes().read(topic, partitions)));
+        List<PartitionOffsetsAndSize> statuses = status(partitions);
+        List<Integer> erased = IntStream.range(0, statuses.size())
+                .filter(partition -> statuses.get(partition).hasErasures())
+                .boxed()
+                .toList();
+        var keyIndexes = service.tidemark().keyIndexes().read(topic, partitions);
+        var erasures = service.tidemark().erasures().status(topic, erased, /* withOffsets= */ false);
+        return ApiReply.json(200, resources.partitions(topic, statuses, keyIndexes, erasures));
     }
 
     private ApiReply getPartition(ApiRequest request) {
@@ -155,7 +160,26 @@ final class TopicRoutes {
         }
         PartitionOffsetsAndSize status = status(List.of(request.partition())).get(0);
         var keyIndexes = service.tidemark().keyIndexes().read(topic, List.of(request.partition()));
-        return ApiReply.json(200, resources.partition(topic, partition, status, keyIndexes));
+        List<Integer> erased = status.hasErasures() ? List.of(partition) : List.of();
+        var erasures = service.tidemark().erasures().status(topic, erased, /* withOffsets= */ true);
+        return ApiReply.json(200, resources.partition(topic, partition, status, keyIndexes, erasures));
+    }
+
+    /** The log of changes gets the offset, and never the key. */
+    private ApiReply eraseKey(ApiRequest request) {
+        ErasureJson body = ErasureJson.read(request.text());
+        Change change = Change.of("partition", body.partition());
+        request.describeChange(change);
+        long offset = HttpErrorConverter.valueOf(service.tidemark()
+                .erasures()
+                .erase(
+                        new TopicPartition(request.topic(), body.partition()),
+                        body.key(),
+                        request.invocation().deadline()));
+        request.describeChange(change.with("offset", offset));
+        return ApiReply.json(
+                200,
+                StrictJsonMapper.object().put("partition_id", body.partition()).put("offset", offset));
     }
 
     private ApiReply deleteRecords(ApiRequest request) {

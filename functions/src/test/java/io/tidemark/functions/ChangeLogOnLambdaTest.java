@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -49,6 +50,27 @@ final class ChangeLogOnLambdaTest {
 
         assertThat(linesOf("DELETE", TOPICS + "/old", ""))
                 .containsExactly("INFO deleteTopic user=jwt:job address=192.0.2.7 topic=old outcome=unknown");
+    }
+
+    @Test
+    void erasureIsLoggedWithItsOffsetAndNoLineHasItsKey() {
+        authorizer.setIam(RequestContext.IAM.builder().withUserArn(ROLE).build());
+        linesOf("POST", TOPICS, "{\"topic_name\":\"people\"}");
+        String path = TOPICS + "/people/keys:erase";
+        String body = "{\"partition_id\":0,\"key\":{\"type\":\"STRING\",\"data\":\"secret\"}}";
+        String line = "INFO eraseKey user=" + ROLE + " address=192.0.2.7 topic=people partition=0 ";
+
+        try (CapturedLogMessages all = new CapturedLogMessages()) {
+            assertThat(linesOf("POST", path, body)).containsExactly(line + "offset=0");
+            assertThat(linesOf("POST", path, body.replace("STRING", "secret"))).isEmpty();
+            faults.fail(call -> true);
+            assertThat(linesOf("POST", path, body)).containsExactly(line + "outcome=unknown");
+
+            assertThat(Stream.of(Level.FINE, Level.INFO, Level.WARNING, Level.SEVERE)
+                            .flatMap(level -> all.lines(level).stream()))
+                    .isNotEmpty()
+                    .noneMatch(each -> each.contains("secret"));
+        }
     }
 
     private List<String> linesOf(String method, String path, String body) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.keyindex.KeyIndexStatusReader;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.produce.ErasureService;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -82,14 +83,18 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode partitions(
-            Topic topic, List<PartitionOffsetsAndSize> statuses, Map<Integer, KeyIndexStatusReader.Status> keyIndexes) {
+            Topic topic,
+            List<PartitionOffsetsAndSize> statuses,
+            Map<Integer, KeyIndexStatusReader.Status> keyIndexes,
+            Map<Integer, ErasureService.Status> erasures) {
         return RestResourcePathAndName.topic(clusterId, topic.name())
                 .list(
                         "partitions",
                         "KafkaPartitionList",
                         Optional.empty(),
                         IntStream.range(0, topic.partitionCount())
-                                .mapToObj(partition -> partition(topic, partition, statuses.get(partition), keyIndexes))
+                                .mapToObj(partition ->
+                                        partition(topic, partition, statuses.get(partition), keyIndexes, erasures))
                                 .toList());
     }
 
@@ -97,7 +102,8 @@ public final class TopicReplyJson {
             Topic topic,
             int partition,
             PartitionOffsetsAndSize status,
-            Map<Integer, KeyIndexStatusReader.Status> keyIndexes) {
+            Map<Integer, KeyIndexStatusReader.Status> keyIndexes,
+            Map<Integer, ErasureService.Status> erasures) {
         RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name())
                 .child("partitions", "partition", Integer.toString(partition));
         ObjectNode json = putNames(resource.describe("KafkaPartition"), topic)
@@ -111,6 +117,14 @@ public final class TopicReplyJson {
                         .put("indexed", index.indexed())
                         .put("missing", index.missing())
                         .put("recent", index.recent()));
+        Optional.ofNullable(erasures.get(partition)).ifPresent(orders -> {
+            ObjectNode counts = json.putObject("erasures")
+                    .put("erasing", orders.erasing())
+                    .put("tombstones", orders.tombstones())
+                    .put("failed", orders.failed())
+                    .put("oldest_timestamp", orders.oldestMs());
+            orders.offsets().ifPresent(offsets -> offsets.forEach(counts.putArray("offsets")::add));
+        });
         resource.putRelated(json, "replicas");
         resource.putRelated(json, "reassignment");
         return json;

@@ -187,6 +187,9 @@ public final class RouteTable {
             onBothHosts("GET", PARTITION, ADMIN, "getPartition", DESCRIBE_TOPIC),
             onBothHosts("POST", TOPIC + "/records:delete", ADMIN, "deleteRecords", DELETE_TOPIC)
                     .body(JSON),
+            // A writer's IAM policy may end with "records*", so this path must not begin like that.
+            onBothHosts("POST", TOPIC + "/keys:erase", ADMIN, "eraseKey", DELETE_TOPIC)
+                    .body(JSON),
             onBothHosts("GET", TOPIC + "/subscriptions", ADMIN, "listSubscriptions", READ_TOPIC)
                     .query("page_token"),
             onBothHosts("GET", SUBSCRIPTION, ADMIN, "getSubscription", READ_TOPIC),

@@ -21,6 +21,7 @@ class RouteTableTest {
         "GET, /v3/clusters/c/topics/t/partitions/0/offset, LOOKUP",
         "POST, /v3/clusters/c/offsets:list, LOOKUP",
         "POST, /v3/clusters/c/topics/t/records:delete, ADMIN",
+        "POST, /v3/clusters/c/topics/t/keys:erase, ADMIN",
         "DELETE, /v3/clusters/c/topics/t, ADMIN",
         "POST, /v3/clusters/c/producers, TRANSACTIONS",
         "POST, /v3/clusters/c/transactions/t:end, TRANSACTIONS",

@@ -44,6 +44,9 @@ public abstract class ApiSuite {
     class Deliveries extends DeliveryRoutesTest {}
 
     @Nested
+    class Erasures extends ErasureRoutesTest {}
+
+    @Nested
     class IdempotencyKeyHeader extends IdempotencyKeyHeaderTest {}
 
     @Nested

@@ -29,14 +29,15 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code tidemark erase}: writes a tombstone to each partition that has a key. */
+/** The command {@code tidemark erase}: writes a tombstone to each partition that has a key, with an order if need be. */
 @Command(
         name = "erase",
-        description = "erase the records of one key from all partitions of a compacted topic",
+        description = "erase the records of one key from all partitions of a topic",
         footer = {
             "It searches the topic, asks, and writes a tombstone to each partition that has exactly this key.",
             "",
-            "  tidemark erase customers --key c-17"
+            "  tidemark erase customers --key c-17",
+            "  tidemark erase accounts --key a-17 --history"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class EraseCommand implements Runnable {
@@ -55,6 +56,11 @@ public final class EraseCommand implements Runnable {
     @Option(names = "--key-base64", paramLabel = "BYTES", description = "a key that is no text, or has a schema")
     Optional<String> base64 = Optional.empty();
 
+    @Option(
+            names = "--history",
+            description = "also on a topic that is not compacted; all other keys keep their history")
+    boolean history;
+
     @Mixin
     Confirmation confirmation;
 
@@ -72,18 +78,21 @@ public final class EraseCommand implements Runnable {
         api.list(ApiCall.topicPath(topic) + "/configs")
                 .forEach(config -> configs.put(
                         config.path("name").asText(), config.path("value").asText()));
-        if (!configs.getOrDefault("cleanup.policy", "").contains("compact")) {
-            throw new CommandFailure(
-                    "The topic " + topic + " is not compacted, so a tombstone erases nothing."
-                            + " cleanup.policy=compact would also remove the history of all other keys. \"tidemark topics trim\" deletes the oldest records.");
+        boolean needsOrders = !configs.getOrDefault("cleanup.policy", "").contains("compact");
+        if (needsOrders && !history) {
+            throw new CommandFailure("The topic " + topic + " is not compacted, so a tombstone erases nothing."
+                    + " Add --history to erase all records of this key, and keep those of all other keys.");
         }
-        KeyCounts found = new KeyCounts(api, topic, key);
+        KeyCounts found = new KeyCounts(api, topic, key, needsOrders);
         show(found, key);
-        ErasureOutlook outlook = new ErasureOutlook(api, topic, configs);
+        ErasureOutlook outlook = new ErasureOutlook(api, topic, configs, needsOrders);
+        listing.summarize(
+                "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
+        outlook.copies().forEach(listing::summarize);
         Map<Integer, InPartition> open = new TreeMap<>(found.partitionsOf(key));
         Map<Integer, Long> tombstones = new TreeMap<>();
         open.forEach((partition, records) -> {
-            if (found.endsWithCommittedTombstone(key, partition, records)) {
+            if (found.isErased(key, partition, records)) {
                 tombstones.put(partition, records.lastOffset());
             }
         });
@@ -92,18 +101,20 @@ public final class EraseCommand implements Runnable {
             listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
         }
         if (!open.isEmpty()) {
+            listing.summarize(
+                    "In each partition with the key, consumers and workers will get one record without a value.");
             confirmation.requireAlways(() -> "Erase " + count(open) + " of " + topic + "?");
-            open.keySet().forEach(partition -> tombstones.put(partition, writeTombstone(api, partition, key)));
+            String route = needsOrders ? "/keys:erase" : "/records";
+            open.keySet().forEach(partition -> tombstones.put(partition, writeTombstone(api, route, partition, key)));
             listing.summarize("Wrote a tombstone to each of these partitions: " + open.keySet()
-                    + ". Readers get the earlier values until compaction removes them.");
+                    + ". Readers get the earlier values until "
+                    + (needsOrders
+                            ? "maintenance removes them. \"tidemark topics describe\" shows the progress."
+                            : "compaction removes them."));
         }
         if (!tombstones.isEmpty()) {
             outlook.times(tombstones, Instant.now()).forEach(listing::summarize);
-        }
-        listing.summarize(
-                "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
-        outlook.copies().forEach(listing::summarize);
-        if (tombstones.isEmpty() && hasValueInAnotherSpelling(found)) {
+        } else if (hasValueInAnotherSpelling(found)) {
             throw new CommandFailure("Nothing was erased, but another spelling of the key has a value.");
         }
     }
@@ -113,7 +124,7 @@ public final class EraseCommand implements Runnable {
                 || found.spellings().keySet().stream()
                         .anyMatch(other -> found.partitionsOf(other).entrySet().stream()
                                 .anyMatch(in -> in.getValue().hasValue()
-                                        && !found.endsWithCommittedTombstone(other, in.getKey(), in.getValue())));
+                                        && !found.isErased(other, in.getKey(), in.getValue())));
     }
 
     private static String count(Map<Integer, InPartition> partitions) {
@@ -166,6 +177,7 @@ public final class EraseCommand implements Runnable {
                 .filter(plain -> Terminal.safe(plain).equals(plain))
                 .map(plain -> "--key=" + forShell(plain))
                 .orElseGet(() -> "--key-base64=" + Base64.getEncoder().encodeToString(key.toByteArray()));
+        option += history ? " --history" : "";
         String server = spec.commandLine().getParseResult().matchedOptions().stream()
                 .filter(given -> given.longestName().matches("--(url|user|ca|sign)"))
                 .distinct()
@@ -181,13 +193,13 @@ public final class EraseCommand implements Runnable {
     }
 
     /** Returns the offset. A second tombstone does no harm, so the request needs no idempotency key. */
-    private long writeTombstone(ApiClient api, int partition, Bytes key) {
+    private long writeTombstone(ApiClient api, String route, int partition, Bytes key) {
         ObjectNode record = JsonNodeFactory.instance.objectNode().put("partition_id", partition);
         record.putObject("key").put("type", "BINARY").put("data", key.toByteArray());
         try {
-            JsonNode result = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records", record)
+            JsonNode result = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + route, record)
                     .repeatable());
-            if (result.path("error_code").asInt() != 200) {
+            if (!result.has("offset") || result.path("error_code").asInt(200) != 200) {
                 throw new CommandFailure(result.path("message").asText());
             }
             return result.path("offset").asLong();

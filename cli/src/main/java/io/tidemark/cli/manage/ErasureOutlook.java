@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Says when the bytes of an erased key are gone, and what keeps them, in one line for each thing. */
-record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) {
-    /** How long maintenance needs after a compaction is due. */
+record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs, boolean hasOrders) {
+    /** How long maintenance needs after a pass is due. */
     private static final Duration MAINTENANCE = Duration.ofDays(4);
+
+    /** An order waits at most this long after the pass before it. */
+    private static final Duration REST = Duration.ofDays(1);
 
     private static final Duration NEVER = Duration.ofDays(100 * 365);
     private static final String MAX_LAG = "max.compaction.lag.ms";
@@ -26,7 +29,7 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) 
     /** @param tombstones the offset in each partition */
     List<String> times(Map<Integer, Long> tombstones, Instant now) {
         List<String> lines = new ArrayList<>(openTransactions(tombstones));
-        Optional<Instant> values = time(MAX_LAG).map(now.plus(MAINTENANCE)::plus);
+        Optional<Instant> values = (hasOrders ? Optional.of(REST) : time(MAX_LAG)).map(now.plus(MAINTENANCE)::plus);
         if (values.isEmpty()) {
             lines.add("The values can stay for ever, " + remedy(MAX_LAG));
         } else {
@@ -39,7 +42,9 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) 
                     + " and a sweep_grace_minutes above 24 hours also adds time.");
         }
         Optional<Duration> hold = time(TopicConfig.TABLE_MAX_HOLD_MS);
-        if (Boolean.parseBoolean(configs.get(TopicConfig.TABLE_ENABLE)) && !hold.equals(Optional.of(Duration.ZERO))) {
+        if (!hasOrders
+                && Boolean.parseBoolean(configs.get(TopicConfig.TABLE_ENABLE))
+                && !hold.equals(Optional.of(Duration.ZERO))) {
             lines.add("While the table is behind, " + TopicConfig.TABLE_MAX_HOLD_MS + " delays compaction "
                     + hold.map(time -> "by up to "
                                     + time.plusHours(1).minusMillis(1).toHours() + " hours.")
@@ -82,7 +87,7 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) 
 
     private List<String> openTransactions(Map<Integer, Long> tombstones) {
         return TopicLeftovers.unlessRefused(
-                "Compaction waits for an open transaction, if there is one.",
+                "The erasure waits for an open transaction, if there is one.",
                 () -> api.list(ApiCall.topicPath(topic) + "/partitions").stream()
                         .filter(status -> status.path("last_stable_offset").asLong()
                                 < tombstones.getOrDefault(

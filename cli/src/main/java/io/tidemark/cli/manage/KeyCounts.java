@@ -25,6 +25,7 @@ final class KeyCounts {
 
     private final ApiClient api;
     private final String topic;
+    private final boolean needsOrders;
     private final Map<Bytes, SortedMap<Integer, InPartition>> keys = new LinkedHashMap<>();
     private final Map<Bytes, String> spellings = new LinkedHashMap<>();
     private final Set<String> unread = new HashSet<>();
@@ -42,8 +43,12 @@ final class KeyCounts {
         }
     }
 
-    /** @throws CommandFailure if a part of the topic was not searched */
-    KeyCounts(ApiClient api, String topic, Bytes key) {
+    /**
+     * @param needsOrders whether a tombstone erases only together with an order
+     * @throws CommandFailure if a part of the topic was not searched
+     */
+    KeyCounts(ApiClient api, String topic, Bytes key, boolean needsOrders) {
+        this.needsOrders = needsOrders;
         this.api = api;
         this.topic = topic;
         StrictUtf8Codec.decode(key.toByteArray()).ifPresent(text -> {
@@ -82,22 +87,32 @@ final class KeyCounts {
         return unread.size();
     }
 
-    /** Returns false also if an open transaction hides whether the tombstone is committed. */
-    boolean endsWithCommittedTombstone(Bytes key, int partition, InPartition found) {
+    /** Returns whether the last record of the key is a tombstone that will remove the others. */
+    boolean isErased(Bytes key, int partition, InPartition found) {
+        return found.endsWithTombstone()
+                && (needsOrders
+                        ? hasOrder(partition, found.lastOffset())
+                        : isCommitted(key, partition, found.lastOffset()));
+    }
+
+    private boolean hasOrder(int partition, long offset) {
+        return api.find(ApiCall.topicPath(topic) + "/partitions/" + partition).stream()
+                .flatMap(status -> status.at("/erasures/offsets").valueStream())
+                .anyMatch(ordered -> ordered.asLong() == offset);
+    }
+
+    /** Returns false also if an open transaction holds the record back. */
+    private boolean isCommitted(Bytes key, int partition, long lastOffset) {
+        ObjectNode query = exactly(key)
+                .put("isolation_level", "read_committed")
+                .put("order", "newest")
+                .put("partition", partition)
+                .put("limit", 1);
         List<Long> newest = new ArrayList<>();
-        if (found.endsWithTombstone()) {
-            ObjectNode query = exactly(key)
-                    .put("isolation_level", "read_committed")
-                    .put("order", "newest")
-                    .put("partition", partition)
-                    .put("limit", 1);
-            boolean hasMore = true;
-            while (hasMore && newest.isEmpty()) {
-                hasMore = readPage(
-                        query, record -> newest.add(record.path("offset").asLong()));
-            }
+        for (boolean hasMore = true; hasMore && newest.isEmpty(); ) {
+            hasMore = readPage(query, record -> newest.add(record.path("offset").asLong()));
         }
-        return newest.contains(found.lastOffset());
+        return newest.contains(lastOffset);
     }
 
     /** A record that is too large comes without its key, so only the API can compare that. */

@@ -8,6 +8,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +57,9 @@ public final class TopicsCommand implements Runnable {
             listing.note("");
             listing.note(describeKeyIndex(partitions));
         }
+        partitions.stream()
+                .filter(partition -> partition.has("erasures"))
+                .forEach(partition -> listing.note(describeErasures(partition)));
         listing.note("");
         List<JsonNode> configs = api.list(ApiCall.topicPath(topic) + "/configs").stream()
                 .filter(config -> all
@@ -63,6 +67,18 @@ public final class TopicsCommand implements Runnable {
                         || config.path("name").asText().equals("retention.ms"))
                 .toList();
         listing.print(configs, "name", "value", "is_default", "has_effect");
+    }
+
+    private static String describeErasures(JsonNode partition) {
+        JsonNode orders = partition.path("erasures");
+        return "Unfinished erasures in partition " + partition.path("partition_id") + ", the oldest from "
+                + Instant.ofEpochMilli(orders.path("oldest_timestamp").asLong()) + ": "
+                + orders.path("erasing") + " with records left, " + orders.path("tombstones")
+                + " with only the tombstone left."
+                + (orders.path("failed").asInt() == 0
+                        ? ""
+                        : " " + orders.path("failed")
+                                + " FAILED: run \"tidemark erase --history\" again for each key since then.");
     }
 
     /** The web page has the same words, in settings.js. */

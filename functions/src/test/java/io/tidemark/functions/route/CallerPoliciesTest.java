@@ -70,6 +70,13 @@ class CallerPoliciesTest {
         Set<String> both = Stream.concat(WRITE.stream(), READ.stream()).collect(Collectors.toSet());
         assertThat(allowed)
                 .isEqualTo(Map.of(
+                        "docs/erasing.md",
+                                Set.of(
+                                        "listTopicConfigs",
+                                        "getPartition",
+                                        "getPartitionOffset",
+                                        "fetchRecords",
+                                        "eraseKey"),
                         "docs/operations.md", both,
                         "docs/queues.md", Set.of("receiveDeliveries", "acknowledgeDeliveries"),
                         "docs/sources.md", Set.of("produceValue"),
@@ -79,7 +86,7 @@ class CallerPoliciesTest {
 
     @Test
     void starsOfWhichTheManualWarnsAllowMore() throws IOException {
-        assertThat(allowedBy("`POST …/records*`")).contains("deleteRecords");
+        assertThat(allowedBy("`POST …/records*`")).contains("deleteRecords").doesNotContain("eraseKey");
         assertThat(allowedBy("execution_arn}/*/v3/clusters/c/topics/orders*"))
                 .contains("deleteTopic", "deleteTopic of another topic");
     }

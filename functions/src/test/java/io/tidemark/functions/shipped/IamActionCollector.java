@@ -128,6 +128,9 @@ final class IamActionCollector {
         // A join takes four segments, and waits until the next round.
         for (int round = 1; round <= 5; round++) {
             keyIndex();
+            // A key of this length does not fit into the table.
+            String key = "{\"type\":\"STRING\",\"data\":\"" + "k".repeat(5_000) + "\"}";
+            call("POST", TOPICS + "/indexed/keys:erase", "{\"partition_id\":0,\"key\":" + key + "}");
             age = age.plusDays(2);
             service = service();
             maintain();

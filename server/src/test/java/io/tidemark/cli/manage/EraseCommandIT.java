@@ -20,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -30,9 +31,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -151,6 +155,65 @@ final class EraseCommandIT {
     }
 
     @Test
+    void historyIsErasedFromEachPartitionAndOnlyATombstoneWithAnOrderIsSkipped() {
+        TestEnvironment log = new TestEnvironment(1);
+        log.passes(Duration.between(log.now(), Instant.now()));
+        try (ServerApiHost host = new ServerApiHost()) {
+            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            url = host.url();
+            run("", "topics create TOPIC -p 3 retention.ms=-1");
+            run("", "queues create TOPIC mailers");
+            run("1\n2\n", "write TOPIC -k other -p 0");
+            Stream.of(0, 2).forEach(partition -> run("secret\n", "write TOPIC -k k -p " + partition));
+            run("", "write TOPIC --tombstone -k k -p 2");
+
+            assertThat(run("y\n", "erase TOPIC -k k --history").err())
+                    .containsSubsequence(
+                            "dlq.mailers stays",
+                            "consumers and workers will get one record without a value",
+                            "Erase 3 records",
+                            "each of these partitions: [0, 2].",
+                            "values are gone by");
+            assertThat(run("", "erase TOPIC -k k --history").err())
+                    .contains("tombstone already: [0, 2].")
+                    .doesNotContain("Wrote");
+            assertThat(run("", "topics describe TOPIC").out()).contains("\"erasing\":1,\"tombstones\":0");
+            log.runDue(new FaultInjector());
+            assertThat(run("", "topics describe TOPIC").out()).contains("\"erasing\":0,\"tombstones\":1");
+            log.passes(Duration.ofHours(25));
+            log.runDue(new FaultInjector());
+
+            assertThat(run("", "topics describe TOPIC").out()).doesNotContain("erasures");
+            assertThat(run("", "read TOPIC --format value").out()).isEqualTo("1\n2\n");
+        }
+    }
+
+    @Test
+    void kafkaConsumerPassesErasedOffsetsAtTheEndOfItsPartition() {
+        run("", "topics create TOPIC -p 1 delete.retention.ms=0");
+        run("", "write TOPIC stays -k other");
+        run("secret\nsecret\n", "write TOPIC -k k");
+        run("", "erase TOPIC -k k --history -y");
+        SERVER.runMaintenance();
+
+        TopicPartition partition = new TopicPartition(topic, 0);
+        List<String> values = new ArrayList<>();
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", SERVER.bootstrapServers(), "auto.offset.reset", "none"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            for (long start : List.of(0L, 2L)) {
+                consumer.seek(partition, start);
+                while (consumer.position(partition) < 4) {
+                    consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                }
+            }
+        }
+        assertThat(values).containsExactly("stays");
+    }
+
+    @Test
     void peopleThatKcatHasPlacedStayErasedAfterTheirTombstonesExpire() {
         TestEnvironment log = new TestEnvironment(1);
         log.passes(Duration.between(log.now(), Instant.now()));
@@ -189,6 +252,10 @@ final class EraseCommandIT {
             compact | -y                  | 2 | give either
             compact | -k j -k k -y        | 2 | takes one key
             delete  | --key k -y          | 1 | is not compacted
+            delete  | --key k -y          | 1 | Add --history
+            delete  | --key k --history   | 1 | A script needs --yes
+            delete  | -k K --history -y   | 0 | No record of
+            delete  | -k base64:aw== --history -y | 1 | --key=k --history
             """)
     void nothingIsWrittenWithoutConsentOrMatchOrCompaction(String policy, String options, int status, String message) {
         run("", "topics create TOPIC -p 3 cleanup.policy=" + policy);

@@ -46,6 +46,7 @@ public final class FuzzedHttpApi implements FuzzedParser {
                 "GET " + TOPIC + "/records?limit=1&order=time&contains=%61&page_token=",
                 "POST " + TOPIC + "/records:read\n\n{'from':0,'to':'2100-01-01T00:00:00Z','limit':1}",
                 "POST " + TOPIC + "/records:delete\n\n{'partitions':[{'partition_id':0,'before_offset':1}]}",
+                "POST " + TOPIC + "/keys:erase\n\n{'partition_id':0,'key':{'type':'BINARY','data':'AA=='}}",
                 "POST offsets:list\n\n{'partitions':[{'topic_name':'orders','partition_id':0,'timestamp':-1}]}",
                 "POST topics\n\n{'topic_name':'a.b','partitions_count':2,'configs':[{'name':'cleanup.policy','value':'compact,delete'}]}",
                 "POST " + TOPIC + "/configs:alter\n\n{'data':[{'name':'min.cleanable.dirty.ratio','value':'0.5'},"

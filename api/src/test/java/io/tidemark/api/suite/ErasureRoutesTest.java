@@ -1,0 +1,131 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static io.tidemark.api.suite.QueueClient.assertRefused;
+import static io.tidemark.api.suite.QueueClient.deliveries;
+import static io.tidemark.api.suite.QueueClient.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TestEnvironment;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+abstract class ErasureRoutesTest {
+    private static final String ORDERS = TOPICS + "/orders";
+    private static final String ANN = "'key':{'type':'STRING','data':'ann'}";
+
+    private final TestEnvironment env = new TestEnvironment(1);
+    private final FaultInjector calls = new FaultInjector();
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient(env.process(calls), env.clock());
+
+    private final QueueClient queue = new QueueClient(api, "orders", "billing");
+
+    @BeforeEach
+    void writeAnnBobAndAnn() {
+        env.create("orders", 2, Map.of("retention.ms", "-1"));
+        ok(queue.send("PUT", "", "{}"));
+        for (String key : new String[] {ANN, ANN.replace("ann", "bob"), ANN}) {
+            ok(post("/records", "{'partition_id':0," + key + ",'value':{'type':'STRING','data':'v'}}"));
+        }
+    }
+
+    private HttpAnswer post(String route, String json) {
+        return api.post(ORDERS + route, json.replace('\'', '"'));
+    }
+
+    private JsonNode eraseAnn() {
+        return ok(post("/keys:erase", "{'partition_id':0," + ANN + "}"));
+    }
+
+    private void maintainAfter(Duration time) {
+        env.passes(time);
+        assertThat(env.runDue(StoreInterceptor.NONE).failed()).isEmpty();
+    }
+
+    @Test
+    void partitionShowsItsErasureUntilTheTombstoneIsGone() {
+        long orderedMs = env.clock().millis();
+
+        assertThat(eraseAnn()).hasToString("{\"partition_id\":0,\"offset\":3}");
+
+        String counts = "{\"erasing\":1,\"tombstones\":0,\"failed\":0,\"oldest_timestamp\":" + orderedMs;
+        assertThat(api.get(ORDERS + "/partitions").json().findValues("erasures"))
+                .singleElement()
+                .hasToString(counts + "}");
+        assertThat(api.get(ORDERS + "/partitions/0").json().path("erasures")).hasToString(counts + ",\"offsets\":[3]}");
+        maintainAfter(Duration.ZERO);
+        JsonNode read = api.get(ORDERS + "/records").json();
+        assertThat(read.path("data").findValuesAsText("offset")).containsExactly("1", "3");
+        assertThat(read.path("lost")).isEmpty();
+        maintainAfter(Duration.ofHours(25));
+        assertThat(api.get(ORDERS + "/partitions/0").json().has("erasures")).isFalse();
+    }
+
+    @Test
+    void listOfPartitionsWithoutAnOrderReadsOnlyTheirHeads() {
+        int before = calls.count();
+
+        ok(api.get(ORDERS + "/partitions"));
+
+        assertThat(calls.calls().subList(before, calls.count()))
+                .filteredOn(call -> call.kind() == StoreCall.CallType.GET_ALL)
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'key':{'type':'STRING','data':'ann'}}                  | 400 | partition_id
+            {'partition_id':0}                                      | 400 | key
+            {'partition_id':0,'key':'ann'}                          | 400 | key
+            {'partition_id':0,'key':{'type':'STRING'}}              | 400 | needs data
+            {'partition_id':0,'key':{'data':'ann'}}                 | 400 | STRING or BINARY
+            {'partition_id':0,'key':{'type':'BINARY','data':'!'}}   | 400 | base64
+            {'partition_id':2,'key':{'type':'STRING','data':'ann'}} | 404 | partition
+            """)
+    void badRequestWritesNothing(String body, int status, String words) {
+        assertRefused(post("/keys:erase", body), status, words);
+
+        assertThat(api.get(ORDERS + "/partitions").json().findValuesAsText("high_watermark"))
+                .containsExactly("3", "0");
+    }
+
+    @Test
+    void conditionFromBeforeTheErasureConflictsWithTheTombstone() {
+        eraseAnn();
+        maintainAfter(Duration.ZERO);
+
+        HttpAnswer stale = post(
+                "/records:batch",
+                "{'entries':[{'id':'a','partition_id':0," + ANN + "}],'condition':{'scope':'key','end_offset':3}}");
+
+        assertThat(stale.status()).isEqualTo(412);
+    }
+
+    @Test
+    void heldJobVanishesWithoutADeadLetterAndTheTombstoneIsAJob() {
+        // Only the first pass of a partition changes its head, and so empties the cache of the queue.
+        ok(post("/keys:erase", "{'partition_id':0," + ANN.replace("ann", "bob") + "}"));
+        maintainAfter(Duration.ZERO);
+        eraseAnn();
+        assertThat(deliveries(queue.receive("{'limit':1}"))).containsExactly("0#1");
+
+        maintainAfter(Duration.ofHours(1));
+        JsonNode later = queue.receive("{}");
+
+        assertThat(deliveries(later)).containsExactly("3#1", "4#1");
+        assertThat(later.at("/data/1/value/data").isNull()).isTrue();
+        assertThat(api.get(TOPICS + "/dlq.billing/records").json().path("data")).isEmpty();
+    }
+}
