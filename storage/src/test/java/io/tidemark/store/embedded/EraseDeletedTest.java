@@ -8,12 +8,15 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.cost.ItemsByCause;
 import io.tidemark.log.DeleteRecordsRequest;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.IsolationLevel;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.Item;
@@ -49,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +105,48 @@ final class EraseDeletedTest {
             assertThat(log.maintain(DUE).failed()).isEmpty();
 
             assertThat(filesWithSecret(root)).isEmpty();
+        }
+    }
+
+    /** The key is the secret, and each value has it too. A neighbour shares each batch. */
+    @Test
+    void erasedHistoryLeavesEachFileWithinSevenDays() throws IOException {
+        try (EmbeddedStore store = EmbeddedStore.open(root)) {
+            Tidemark log = process(store);
+            Map<String, String> configs = Map.of("retention.ms", "-1", "tidemark.key.index", "true");
+            TopicPartition partition = new TopicPartition(
+                    TestEnvironment.value(log.topics().create(new NewTopic("people", Optional.of(1), configs)))
+                            .name(),
+                    0);
+            for (int repeats : List.of(1, 999, 1, 999, 1, 999)) {
+                clock.advance(Duration.ofHours(25));
+                log.maintain(DUE);
+                List<NewRecord> records = Stream.of(SECRET, "neighbour")
+                        .map(key -> new NewRecord(
+                                clock.millis(),
+                                Optional.of(Bytes.utf8(key)),
+                                Optional.of(Bytes.utf8(key.repeat(repeats))),
+                                List.of()))
+                        .toList();
+                TestEnvironment.value(TestEnvironment.produce(
+                        log,
+                        partition,
+                        BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, Optional.empty(), false)));
+            }
+            TestEnvironment.value(log.erasures().erase(partition, Bytes.utf8(SECRET), RequestDeadline.NONE));
+            assertThat(filesWithSecret(root)).isNotEmpty();
+
+            for (int hours = 0; hours < 7 * 24; hours += 6) {
+                clock.advance(Duration.ofHours(6));
+                assertThat(log.maintain(DUE).failed()).isEmpty();
+            }
+
+            assertThat(filesWithSecret(root)).isEmpty();
+            assertThat(((FetchedBatches)
+                                    TestEnvironment.fetch(log, partition, 0, 1 << 20, IsolationLevel.READ_COMMITTED))
+                            .batches())
+                    .extracting(batch -> batch.recordCount())
+                    .containsExactly(1, 1, 1, 1, 1, 1);
         }
     }
 
