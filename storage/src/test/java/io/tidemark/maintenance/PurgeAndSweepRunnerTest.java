@@ -81,7 +81,8 @@ final class PurgeAndSweepRunnerTest {
 
     @Test
     void deletedTopicIsCleanedUpEvenIfOrphanCleanupFails() {
-        Topic topic = env.create("orders", 1);
+        // The sweep would pass over a topic that has no item at all.
+        Topic topic = env.create("orders", 2);
         Topic deleted = env.create("others", 1);
         env.process().topics().delete(deleted.name());
         env.items().delete(PartitionHead.key(topic.partition(0)), List.of());

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -51,10 +50,6 @@ class LargeReadsIT {
     /** The clocks of Berlin change between the records. */
     private static final Instant START = Instant.parse("2026-03-27T00:00:00Z");
 
-    private static final UnaryOperator<String> TINY = text -> text.replaceAll("\"limit\":\\d{2,}", "\"limit\":7")
-            .replaceAll("^\\{(?!.*\"limit\")(?=.*\"follow\")", "{\"limit\":7,")
-            .replaceAll("(split_bytes\":|split_bytes=)\\d+", "$1400");
-
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
@@ -71,8 +66,14 @@ class LargeReadsIT {
     Path directory;
 
     LargeReadsIT() throws IOException {
-        proxy.rewrite(TINY);
+        proxy.rewrite(LargeReadsIT::tiny);
         failIf(0, request -> false);
+    }
+
+    private static String tiny(String text) {
+        return text.replaceAll("\"limit\":\\d{2,}", "\"limit\":7")
+                .replaceAll("^\\{(?!.*\"limit\")(?=.*\"follow\")", "{\"limit\":7,")
+                .replaceAll("(split_bytes\":|split_bytes=)\\d+", "$1400");
     }
 
     @BeforeAll
@@ -150,7 +151,7 @@ class LargeReadsIT {
     void olderApiInTheMiddleOfTheSplitsBringsBackTheChain(String option) {
         CommandResult expected = run("read", "events", option);
         AtomicInteger splits = new AtomicInteger();
-        proxy.rewrite(text -> TINY.apply(text)
+        proxy.rewrite(text -> tiny(text)
                 .replace(
                         "\"max_bytes\"",
                         text.contains("max_bytes") && splits.incrementAndGet() > 9 ? "\"other\"" : "\"max_bytes\""));
