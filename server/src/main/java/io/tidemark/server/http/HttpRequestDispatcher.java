@@ -79,9 +79,8 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         this.large = Executors.newFixedThreadPool(capacity.largeThreads(), environment.threads("http-large"));
         this.largeCpu = new CpuLimit(Math.max(1, capacity.largeThreads() * 3 / 4));
         int places = Math.min(Runtime.getRuntime().availableProcessors(), capacity.largeThreads() / 2);
-        this.splitPlaces = new MemoryQueue(new MemoryBudget("split_places", Math.max(1, places)));
-        this.splitReplies = new MemoryQueue(
-                new MemoryBudget("split_replies", capacity.replies().budget().limitBytes() / 2));
+        this.splitPlaces = MemoryQueue.gate(Math.max(1, places));
+        this.splitReplies = MemoryQueue.gate(capacity.replies().budget().limitBytes() / 2);
         api.add(new UiAndMonitoringEndpoints(metrics).byId()).add(new LambdaInvokeApi(api, jobs).byId());
     }
 

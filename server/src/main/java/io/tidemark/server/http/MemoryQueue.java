@@ -30,6 +30,11 @@ final class MemoryQueue {
         this.budget = budget;
     }
 
+    /** Returns a queue in front of a pool. It has no memory of its own, and so no name in the metrics. */
+    static MemoryQueue gate(long limit) {
+        return new MemoryQueue(new MemoryBudget("", limit));
+    }
+
     /** Returns a share of zero bytes, which never passes the queue. */
     Share newShare() {
         return new Share(Optional.empty());
