@@ -1,11 +1,11 @@
 package io.tidemark.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.delivery.DecimalMark;
-import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.search.DecimalMark;
+import io.tidemark.api.search.EventFilter;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.range.Uncompared;
 import io.tidemark.record.StoredRecord;

@@ -8,7 +8,7 @@ import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
-import io.tidemark.api.delivery.EventFilter;
+import io.tidemark.api.search.EventFilter;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.server.access.AccessRoutes;

@@ -9,6 +9,7 @@ import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.api.search.EventFilter;
 import io.tidemark.delivery.SubscriptionCreator;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;

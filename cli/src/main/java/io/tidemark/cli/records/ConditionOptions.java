@@ -2,9 +2,9 @@ package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.tidemark.api.delivery.Comparison;
-import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.search.Comparison;
+import io.tidemark.api.search.EventFilter;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.tidemark.api.delivery.Comparison;
+import io.tidemark.api.search.Comparison;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

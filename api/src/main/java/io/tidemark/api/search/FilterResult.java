@@ -1,4 +1,4 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
 import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.range.Uncompared.Example;

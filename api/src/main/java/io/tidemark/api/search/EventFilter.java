@@ -1,4 +1,4 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
@@ -7,15 +7,15 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.delivery.FilterCondition.AllOf;
-import io.tidemark.api.delivery.FilterCondition.AnyOf;
-import io.tidemark.api.delivery.FilterCondition.Field;
-import io.tidemark.api.delivery.FilterCondition.Leaf;
-import io.tidemark.api.delivery.FilterCondition.Nested;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.api.search.FilterCondition.AllOf;
+import io.tidemark.api.search.FilterCondition.AnyOf;
+import io.tidemark.api.search.FilterCondition.Field;
+import io.tidemark.api.search.FilterCondition.Leaf;
+import io.tidemark.api.search.FilterCondition.Nested;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
@@ -51,7 +51,7 @@ import java.util.regex.Pattern;
  * <p>With a schema, a condition is also met by what the JSON means, which its {@link ValueType} says.
  */
 public final class EventFilter implements RecordFilter {
-    static final int MAX_PATTERNS = 10;
+    public static final int MAX_PATTERNS = 10;
     public static final int MAX_CHARS = 4_096;
     private static final int MAX_STARS = 10;
     private static final int MAX_OPERATORS = 32;
@@ -167,7 +167,7 @@ public final class EventFilter implements RecordFilter {
                         valid, /* isForSearch= */ false, new RecordDecoder(schemas), DecimalMark.UNNAMED));
     }
 
-    static ResultOrError<FilterCondition> ofSubscription(List<String> patterns) {
+    public static ResultOrError<FilterCondition> ofSubscription(List<String> patterns) {
         return cached(patterns)
                 .then(compiled -> compiled.compares()
                         ? refused("Only a read has the operator compare. A subscription has numeric.")

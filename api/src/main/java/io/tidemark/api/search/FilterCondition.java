@@ -1,4 +1,4 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

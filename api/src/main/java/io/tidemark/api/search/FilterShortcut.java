@@ -1,12 +1,12 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.delivery.FilterCondition.AllOf;
-import io.tidemark.api.delivery.FilterCondition.AnyOf;
-import io.tidemark.api.delivery.FilterCondition.Field;
-import io.tidemark.api.delivery.FilterCondition.Leaf;
-import io.tidemark.api.delivery.FilterCondition.Nested;
+import io.tidemark.api.search.FilterCondition.AllOf;
+import io.tidemark.api.search.FilterCondition.AnyOf;
+import io.tidemark.api.search.FilterCondition.Field;
+import io.tidemark.api.search.FilterCondition.Leaf;
+import io.tidemark.api.search.FilterCondition.Nested;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.JsonEscapes;
 import io.tidemark.record.StoredRecord;

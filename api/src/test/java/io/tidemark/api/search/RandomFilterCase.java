@@ -1,4 +1,4 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
 import java.util.ArrayList;
 import java.util.Collections;

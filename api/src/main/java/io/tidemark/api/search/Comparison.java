@@ -1,4 +1,4 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.range.Uncompared;

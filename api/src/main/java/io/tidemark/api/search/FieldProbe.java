@@ -1,6 +1,6 @@
-package io.tidemark.api.delivery;
+package io.tidemark.api.search;
 
-import io.tidemark.api.delivery.FilterCondition.Leaf;
+import io.tidemark.api.search.FilterCondition.Leaf;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.TwoWaySearch;
 import java.util.List;
