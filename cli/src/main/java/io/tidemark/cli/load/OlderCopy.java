@@ -59,15 +59,15 @@ final class OlderCopy {
                     topic.partitionPath(partition),
                     part.producer(),
                     part.producer().startOffsets().get(partition));
-            if (batches.isPartlyDeleted()) {
-                verdict = Verdict.UNKNOWN;
-                continue;
-            }
-            RecordHashes stored = first(wanted.getValue().count(), batches);
-            if (stored.count() < wanted.getValue().count() && !isPartFinished) {
+            RecordHashes stored = new RecordHashes();
+            boolean isThinned = addFirst(wanted.getValue().count(), batches, stored);
+            if (stored.count() < wanted.getValue().count() && (batches.hasGap() || !isPartFinished)) {
                 verdict = Verdict.UNKNOWN;
             } else if (!Prefix.of(wanted.getValue(), growthIn(partition)).matches(stored)) {
-                return Verdict.DIFFERENT;
+                if (!isThinned) {
+                    return Verdict.DIFFERENT;
+                }
+                verdict = Verdict.UNKNOWN;
             }
         }
         return verdict;
@@ -77,17 +77,19 @@ final class OlderCopy {
         return partition == partitionOfLast ? file.growth() : LastValue.Growth.NONE;
     }
 
-    private static RecordHashes first(long count, StoredPart batches) {
-        RecordHashes stored = new RecordHashes();
+    /** Returns whether one of the batches has lost a record. The file then differs from them, also if it is a copy. */
+    private static boolean addFirst(long count, StoredPart batches, RecordHashes stored) {
+        boolean isThinned = false;
         while (stored.count() < count) {
             Optional<StoredBatch> batch = batches.next();
             if (batch.isEmpty()) {
                 break;
             }
+            isThinned |= batch.get().recordCount() < batch.get().offsetCount();
             batch.get().records().stream()
                     .limit(count - stored.count())
                     .forEach(record -> stored.add(withoutTime(record.key(), record.value())));
         }
-        return stored;
+        return isThinned;
     }
 }

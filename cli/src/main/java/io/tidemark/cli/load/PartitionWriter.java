@@ -145,12 +145,12 @@ final class PartitionWriter {
         checkedAt = clock.instant();
         aloneBatches = Math.max(1, aloneBatches);
         StoredPart batches = new StoredPart(api, path, producer, knownOffset);
-        if (batches.isPartlyDeleted()) {
-            throw new CommandFailure("The topic has deleted records since this load began, so it is not clear which are"
-                    + " stored. Load into a new topic.");
-        }
         for (Optional<StoredBatch> batch = batches.next(); batch.isPresent(); batch = batches.next()) {
             stored += batch.get().offsetCount();
+        }
+        if (batches.hasGap()) {
+            throw new CommandFailure("The topic has deleted records since this load began, so it is not clear which are"
+                    + " stored. Load into a new topic.");
         }
         knownOffset = batches.offset();
     }

@@ -3,7 +3,6 @@ package io.tidemark.cli.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import java.util.Optional;
@@ -15,8 +14,8 @@ final class StoredPart {
     private final ApiClient api;
     private final String path;
     private final Part.Producer producer;
-    private final boolean isPartlyDeleted;
     private final long end;
+    private boolean hasGap;
     private Bytes fetched = Bytes.EMPTY;
     private long offset;
 
@@ -25,14 +24,17 @@ final class StoredPart {
         this.api = api;
         this.path = partitionPath;
         this.producer = producer;
-        this.isPartlyDeleted = partition.path("log_start_offset").asLong() > offset;
+        this.hasGap = partition.path("log_start_offset").asLong() > offset;
         this.end = partition.path("high_watermark").asLong();
         this.offset = offset;
     }
 
-    /** Returns whether the partition no longer has the first offset. Then {@link #next} must not be called. */
-    boolean isPartlyDeleted() {
-        return isPartlyDeleted;
+    /**
+     * Returns whether a trim, a compaction, an erasure or a repair has removed a whole batch. Nothing shows whether it belonged to
+     * the part, so {@link #next} ends there.
+     */
+    boolean hasGap() {
+        return hasGap;
     }
 
     /** Returns the first offset that was not looked at. */
@@ -41,9 +43,13 @@ final class StoredPart {
     }
 
     Optional<StoredBatch> next() {
-        while (offset < end) {
+        while (offset < end && !hasGap) {
             if (fetched.isEmpty()) {
                 fetch();
+            }
+            hasGap = fetched.isEmpty() || fetched.asByteBuffer().getLong() > offset;
+            if (hasGap) {
+                break;
             }
             StoredBatch batch = StoredBatch.at(fetched.asByteBuffer().getLong(), fetched);
             fetched = fetched.part(batch.sizeBytes(), Integer.MAX_VALUE);
@@ -60,8 +66,5 @@ final class StoredPart {
     private void fetch() {
         fetched = Bytes.wrap(api.bytes(ApiCall.get(path + "/records?offset=" + offset + "&max_bytes=" + FETCH_BYTES)
                 .withHeader("Accept", "application/octet-stream")));
-        if (fetched.isEmpty()) {
-            throw new CommandFailure("The topic was compacted since this load began. Load into a new topic.");
-        }
     }
 }
