@@ -114,17 +114,9 @@ public final class EraseCommand implements Runnable {
         }
         if (!tombstones.isEmpty()) {
             outlook.times(tombstones, Instant.now()).forEach(listing::summarize);
-        } else if (hasValueInAnotherSpelling(found)) {
+        } else if (found.hasValueInAnotherSpelling()) {
             throw new CommandFailure("Nothing was erased, but another spelling of the key has a value.");
         }
-    }
-
-    private static boolean hasValueInAnotherSpelling(KeyCounts found) {
-        return found.unreadSpellings() > 0
-                || found.spellings().keySet().stream()
-                        .anyMatch(other -> found.partitionsOf(other).entrySet().stream()
-                                .anyMatch(in -> in.getValue().hasValue()
-                                        && !found.isErased(other, in.getKey(), in.getValue())));
     }
 
     private static String count(Map<Integer, InPartition> partitions) {

@@ -28,6 +28,10 @@ final class KeyCounts {
     private final boolean needsOrders;
     private final Map<Bytes, SortedMap<Integer, InPartition>> keys = new LinkedHashMap<>();
     private final Map<Bytes, String> spellings = new LinkedHashMap<>();
+
+    /** The binary spellings that are also the text of another number, as 12592 in two bytes is the text 10. */
+    private final Set<Bytes> lookalikes = new HashSet<>();
+
     private final Set<String> unread = new HashSet<>();
 
     /** The records of one key in one partition. */
@@ -65,7 +69,14 @@ final class KeyCounts {
             keys.keySet().forEach(other -> spellings.put(other, "Another spelling"));
             BinarySpellings.of(text).forEach((other, name) -> {
                 countExactly(other);
-                spellings.put(other, "Another spelling, " + name + ",");
+                if (StrictUtf8Codec.decode(other.toByteArray()).orElse("").matches("\\d+")) {
+                    lookalikes.add(other);
+                }
+                spellings.put(
+                        other,
+                        lookalikes.contains(other)
+                                ? "Probably another person, whose key has the bytes of this one as " + name + ","
+                                : "Another spelling, " + name + ",");
             });
         });
         countExactly(key);
@@ -85,6 +96,16 @@ final class KeyCounts {
     /** Returns the number of records with another spelling that are too large to show it. */
     long unreadSpellings() {
         return unread.size();
+    }
+
+    /** Returns whether another spelling has a value that no tombstone will remove. */
+    boolean hasValueInAnotherSpelling() {
+        return !unread.isEmpty()
+                || spellings.keySet().stream()
+                        .filter(other -> !lookalikes.contains(other))
+                        .anyMatch(other -> partitionsOf(other).entrySet().stream()
+                                .anyMatch(in ->
+                                        in.getValue().hasValue() && !isErased(other, in.getKey(), in.getValue())));
     }
 
     /** Returns whether the last record of the key is a tombstone that will remove the others. */

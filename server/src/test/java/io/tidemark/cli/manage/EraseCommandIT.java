@@ -147,6 +147,16 @@ final class EraseCommandIT {
         run("", "erase TOPIC -y --key=" + text);
     }
 
+    /** As an integer, 12592 has the bytes of the text 10, and 825373492 has those of 1234. */
+    @ParameterizedTest
+    @CsvSource({"12592, 10", "825373492, 1234"})
+    void textOfAnotherNumberIsNamedAsSuchAndDoesNotFail(String absent, String otherPerson) {
+        create("max.compaction.lag.ms=1d");
+        run("", "write TOPIC v -p 1 -k " + otherPerson);
+
+        assertThat(run("", "erase TOPIC -y -k " + absent).err()).contains("No record of", "Probably another person");
+    }
+
     @Test
     void numberThatDoesNotFitHasNoSuchSpelling() {
         assertThat(BinarySpellings.of("9007199254740993").values()).containsExactly("an integer of 8 bytes");
