@@ -17,7 +17,6 @@ import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +56,8 @@ class RepairBesideReleaseIT {
         assertThat(CommandResult.of("repair", repair.toArray(String[]::new)).out())
                 .contains("3 records lost", "repaired");
 
-        try (ServerProcess server = ServerProcess.run(
-                release("local", "--port", "0", "--kafka-port", "0", "--maintenance-interval", "off"))) {
+        try (ServerProcess server = ServerProcess.run(PublishedRelease.command(
+                "0.9.0", stores, "local", "--port", "0", "--kafka-port", "0", "--maintenance-interval", "off"))) {
             URI url = server.url();
             assertThat(PublishedRelease.maintain(url, "{\"topics\":[\"orders\"]}"))
                     .contains("\"failed\":[]");
@@ -69,13 +68,7 @@ class RepairBesideReleaseIT {
                             line -> assertThat(line).contains("\"offset\":1,"),
                             line -> assertThat(line).contains("\"offset\":3,"));
         }
-        ProcessBuilder command = new ProcessBuilder(release("audit", "--deep", "--topic", "orders"));
-        command.environment()
-                .putAll(AwsTestEndpoint.withLongTimeouts(
-                        Map.of("AWS_ACCESS_KEY_ID", "test", "AWS_SECRET_ACCESS_KEY", "test")));
-        Process audit = command.redirectErrorStream(true).start();
-        assertThat(new String(audit.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .contains("findings  none");
+        assertThat(PublishedRelease.audit("0.9.0", stores, "orders")).contains("findings  none");
     }
 
     private void loseSegments(PartitionId partition, long... offsets) {
@@ -84,13 +77,5 @@ class RepairBesideReleaseIT {
             LogSegment segment = LogSegment.decode(key, today.items().get(key).orElseThrow());
             today.objects().delete(List.of(segment.objectKey(partition)));
         }
-    }
-
-    private List<String> release(String... words) throws Exception {
-        List<String> command =
-                new ArrayList<>(List.of(PublishedRelease.script("0.9.0").toString()));
-        command.addAll(List.of(words));
-        command.addAll(PublishedRelease.optionsFor(stores));
-        return command;
     }
 }
