@@ -86,8 +86,8 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         long ends = LOW_BITS * (end & 0xff);
         int at = from;
         for (; at <= last - Long.BYTES; at += Long.BYTES) {
-            long differences = wordAt(data, at) ^ begins;
-            if (hasZeroByte(differences) && hasZeroByte(differences | (wordAt(data, at + distance) ^ ends))) {
+            // One test for both ends: in real text, the processor cannot predict a test for the first byte alone.
+            if (hasZeroByte((wordAt(data, at) ^ begins) | (wordAt(data, at + distance) ^ ends))) {
                 break;
             }
         }
