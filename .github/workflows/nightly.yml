@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [checks, unit, exhaustive, system, infra, libraries, release, load, fuzz, kafka, clients, dynalite, stacks]
+        stage: [checks, unit, exhaustive, system, infra, libraries, release, load, fuzz, kafka, clients, dynalite, arm64, stacks]
     runs-on: ubuntu-24.04
     timeout-minutes: 180 # a stage, and the hour after which a test that hangs prints its threads
     steps:

@@ -18,6 +18,9 @@ runs:
     - uses: actions/setup-node@v5
       with:
         node-version: 22
+    # The stage arm64 takes packages from Debian, and Ubuntu lacks their keys.
+    - run: sudo apt-get -qq update && sudo apt-get -qq install debian-archive-keyring
+      shell: bash
     - uses: hashicorp/setup-terraform@v4
       with:
         terraform_wrapper: false

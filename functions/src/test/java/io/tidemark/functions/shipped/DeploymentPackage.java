@@ -80,7 +80,8 @@ record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {
     }
 
     private static void unpackLibrary(Path jar, Path library) throws IOException {
-        String processor = System.getProperty("os.arch").equals("aarch64") ? "aarch_64" : "x86_64";
+        String processor = System.getProperty(
+                "function.processor", System.getProperty("os.arch").equals("aarch64") ? "aarch_64" : "x86_64");
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             ZipEntry entry = zip.getEntry("jni/libaws-lambda-jni.linux-" + processor + ".so");
             if (entry != null) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -29,7 +30,11 @@ final class PackagedFunction implements AutoCloseable {
     private static final String CLIENT = "com.amazonaws.services.lambda.runtime.api.client.AWSLambda";
     static final String HANDLER = "io.quarkus.amazon.lambda.runtime.QuarkusStreamHandler::handleRequest";
     static final String MEMORY = "AWS_LAMBDA_FUNCTION_MEMORY_SIZE";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** Another Java than that of the test, which may run on an emulated processor. */
+    private static final Optional<String> OTHER_JAVA = Optional.ofNullable(System.getProperty("function.java"));
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(OTHER_JAVA.isPresent() ? 15 : 2);
 
     private static final int WAIT_MS = 100;
 
@@ -63,7 +68,8 @@ final class PackagedFunction implements AutoCloseable {
         int memoryMb = Integer.parseInt(environment.getOrDefault(MEMORY, "512"));
         Path classLog = Files.createTempFile(shipped.root().toAbsolutePath().getParent(), "classes", ".log");
         ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        OTHER_JAVA.orElse(Path.of(System.getProperty("java.home"), "bin", "java")
+                                .toString()),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:MaxRAM=" + memoryMb + "m",
@@ -99,6 +105,11 @@ final class PackagedFunction implements AutoCloseable {
     /** Returns a line for each class that the function has loaded. It begins with the name of the class. */
     List<String> loadedClasses() throws IOException {
         return Files.readAllLines(classLog);
+    }
+
+    /** Returns the memory map of the process, which names its native libraries. Needs Linux. */
+    String mappedFiles() throws IOException {
+        return Files.readString(Path.of("/proc/" + process.pid() + "/maps"));
     }
 
     /** Waits until the function has started or has failed to start. After a failure, the result contains the error. */
