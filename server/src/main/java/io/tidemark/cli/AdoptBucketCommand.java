@@ -1,7 +1,6 @@
 package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
-import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
@@ -40,9 +39,6 @@ final class AdoptBucketCommand implements Callable<Integer> {
     @Mixin
     StorageOptions storage;
 
-    @Mixin
-    Confirmation confirmation;
-
     @Option(
             names = "--force",
             description = "also if the table refers to no object of the bucket, so that all are deleted")
@@ -66,12 +62,6 @@ final class AdoptBucketCommand implements Callable<Integer> {
                         "the table " + table + " refers to no object of this bucket, so its maintenance would delete"
                                 + " them all. Check both names. If they are right, add --force.");
             }
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "Warning: after the adoption, `tidemark repair --from-table` no longer works. If this table was"
-                                    + " restored, run that command first; see docs/backup-and-restore.md.");
-            confirmation.require(() -> "Hand the bucket to the table " + table + "?", "Nothing was changed.");
             ownership.adopt(environment);
             spec.commandLine().getOut().println("The bucket now belongs to the table " + table + ".");
             return ExitCode.OK;

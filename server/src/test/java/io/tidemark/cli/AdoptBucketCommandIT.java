@@ -1,6 +1,5 @@
 package io.tidemark.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
@@ -21,9 +20,6 @@ import org.junit.jupiter.api.Test;
 
 @NeedsAws
 class AdoptBucketCommandIT {
-    private static final String WARNING = "Warning: after the adoption, `tidemark repair --from-table` no longer works."
-            + " If this table was restored, run that command first; see docs/backup-and-restore.md.\n";
-
     private final AwsSettings live = AwsTestEndpoint.newStores();
     private final AwsSettings other = new AwsSettings(
             AwsTestEndpoint.newStores().table(),
@@ -47,33 +43,9 @@ class AdoptBucketCommandIT {
         assertThat(refused.err()).contains("refers to no object", "--force");
         assertThat(maintain(other)).contains("belongs to the table " + live.table(), "--table " + other.table());
         assertThat(adopt("--force"))
-                .isEqualTo(
-                        new CommandResult(0, "The bucket now belongs to the table " + other.table() + ".\n", WARNING));
+                .isEqualTo(new CommandResult(0, "The bucket now belongs to the table " + other.table() + ".\n", ""));
         assertThat(maintain(other)).isEmpty();
         assertThat(maintain(live)).contains("belongs to the table " + other.table());
-    }
-
-    @Test
-    void personAtATerminalIsWarnedAndAskedBeforeAnythingChanges() {
-        assertThat(maintain(live)).isEmpty();
-
-        CommandResult refused = onTerminal("n\n", "--force");
-
-        assertThat(refused.err()).startsWith(WARNING + "Hand the bucket to the table " + other.table() + "? [y/N]");
-        assertThat(refused.status()).isEqualTo(1);
-        assertThat(maintain(live)).isEmpty();
-        assertThat(onTerminal("y\n", "--force").status()).isZero();
-        assertThat(maintain(other)).isEmpty();
-        assertThat(onTerminal("", "--yes").status()).isZero();
-    }
-
-    private CommandResult onTerminal(String typed, String option) {
-        System.setProperty("tidemark.terminal", "inouterr");
-        try {
-            return CommandResult.withInput(typed.getBytes(UTF_8), () -> adopt(option));
-        } finally {
-            System.clearProperty("tidemark.terminal");
-        }
     }
 
     private CommandResult adopt(String option) {

@@ -87,7 +87,7 @@ public enum AuditRule {
             "An old object still exists, although no item refers to it, and no recent sweep could delete it. This costs"
                     + " storage, but does no other harm.",
             "Check that maintenance runs and that its sweeps finish. They delete the object when no restore needs it."
-                    + " If this table was just restored, run `tidemark adopt-bucket`.");
+                    + " If this table was just restored, run `tidemark repair`, and only then `tidemark adopt-bucket`.");
 
     private final String meaning;
     private final String advice;

@@ -158,13 +158,14 @@ public final class BucketOwnership {
     }
 
     private IllegalStateException refusal(Optional<BucketMark> mark) {
-        return new IllegalStateException("The bucket belongs to "
-                + mark.map(this::describe).orElse("an unknown table, whose objects it has")
-                + ", and not to this table, " + name()
-                + ". So maintenance only ends transactions. The other table's maintenance can delete this table's writes"
-                + " of more than 4,000 bytes. Correct the name of the table or the bucket. Or, if this table replaces the"
-                + " other one, run `tidemark adopt-bucket --table " + name()
-                + " --bucket BUCKET`; see docs/backup-and-restore.md.");
+        return new IllegalStateException(
+                "The bucket belongs to "
+                        + mark.map(this::describe).orElse("an unknown table, whose objects it has")
+                        + ", and not to this table, " + name()
+                        + ". So maintenance only ends transactions. The other table's maintenance can delete this table's writes"
+                        + " of more than 4,000 bytes. Correct the name of the table or the bucket. Or, if this table replaces the"
+                        + " other one, run `tidemark adopt-bucket --table " + name()
+                        + " --bucket BUCKET`. A restored table needs `tidemark repair` before that; see docs/backup-and-restore.md.");
     }
 
     private boolean hasObjectsOfALog(String prefix) {

@@ -122,7 +122,8 @@ final class BucketOwnershipTest {
             env.passes(DAY);
             MaintenanceReport report = process.maintain(request);
             assertThat(report.failed()).hasSize(1);
-            assertThat(report.failed().get(0).reason()).contains("belongs to " + owner, "adopt-bucket", "4,000 bytes");
+            assertThat(report.failed().get(0).reason())
+                    .contains("belongs to " + owner, "adopt-bucket", "`tidemark repair` before that", "4,000 bytes");
             assertThat(report.done().keySet()).isSubsetOf(MaintenanceStepName.END_TRANSACTIONS);
         }
         assertThat(bucket.list("", "", 1_000)).isEqualTo(before);

@@ -13,8 +13,6 @@ import picocli.CommandLine.Spec;
 /** Asks a person at a terminal before records are deleted. A command includes it as a mixin. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class Confirmation {
-    private static final String NOTHING_DELETED = "Nothing was deleted.";
-
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
 
@@ -25,19 +23,14 @@ public final class Confirmation {
 
     /** Throws unless the answer is yes. Does not ask if input or output is redirected, as in a script. */
     public void require(Supplier<String> question) {
-        require(question, NOTHING_DELETED);
-    }
-
-    /** @param refusal the message if the answer is not yes */
-    public void require(Supplier<String> question, String refusal) {
         if (Terminal.givesInput() && Terminal.showsOutput() && Terminal.showsErrors()) {
-            requireAlways(question, refusal);
+            requireAlways(question);
         }
     }
 
     /** Also asks in a script. The end of the input means no. */
     public void requireAlways(Supplier<String> question) {
-        requireAlways(question, NOTHING_DELETED);
+        requireAlways(question, "Nothing was deleted.");
     }
 
     /** @param refusal the message if the answer is not yes */
