@@ -10,11 +10,21 @@ import java.nio.file.Path;
 /** Looks at standard output, if it is a file to which several runs of a command append. */
 final class AppendedOutput {
     private static final Path OUTPUT = Path.of("/dev/stdout");
+    private static final int FILE_TYPE = 0xf000;
+    private static final int PIPE = 0x1000;
 
     private AppendedOutput() {}
 
     static boolean isEmptyFile() {
         return Files.isRegularFile(OUTPUT) && OUTPUT.toFile().length() == 0;
+    }
+
+    static boolean isPipe() {
+        try {
+            return ((int) Files.getAttribute(OUTPUT, "unix:mode") & FILE_TYPE) == PIPE;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
     }
 
     /** Returns whether the file ends inside a line, as a kill or a full disk can leave it. */

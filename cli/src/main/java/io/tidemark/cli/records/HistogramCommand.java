@@ -122,6 +122,9 @@ public final class HistogramCommand implements Runnable {
         } else {
             printBars(rows, largest);
         }
+        if (histogram.has("next_page_token") && Terminal.showsErrors()) {
+            spec.commandLine().getErr().println("Some counts are only bounds. --exact counts to the end.");
+        }
         UncomparedWarning uncompared = new UncomparedWarning(conditions);
         uncompared.add(histogram);
         uncompared.print();

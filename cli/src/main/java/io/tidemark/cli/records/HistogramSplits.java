@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiOutage;
-import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.client.split.ChainNeeded;
 import io.tidemark.client.split.MergedPage;
 import io.tidemark.client.split.ParallelRead;
 import io.tidemark.client.split.SplitApi;
@@ -50,10 +50,7 @@ record HistogramSplits(ApiClient api, String path, Map<String, String> query) im
                     return Optional.of(sum);
                 }
             }
-        } catch (ApiRefusal e) {
-            if (Trouble.of(e, /* isTemporary= */ false) != Trouble.OLDER_API) {
-                throw e;
-            }
+        } catch (ChainNeeded e) {
             return Optional.empty();
         }
     }
@@ -98,8 +95,7 @@ record HistogramSplits(ApiClient api, String path, Map<String, String> query) im
     /** A histogram with a damaged batch has no part that could be shown. */
     @Override
     public Trouble troubleOf(RuntimeException failure) {
-        return Trouble.of(failure, failure instanceof ApiOutage) == Trouble.TEMPORARY
-                ? Trouble.TEMPORARY
-                : Trouble.FINAL;
+        Trouble trouble = Trouble.of(failure, failure instanceof ApiOutage);
+        return trouble == Trouble.DAMAGE ? Trouble.FINAL : trouble;
     }
 }

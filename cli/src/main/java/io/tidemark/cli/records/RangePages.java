@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiOutage;
-import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.client.split.ChainNeeded;
 import io.tidemark.client.split.MergedPage;
 import io.tidemark.client.split.ParallelRead;
 import io.tidemark.client.split.SplitApi;
@@ -114,10 +114,7 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
                 close();
             }
             return new RecordPage(page.records(), page.fields(), 0);
-        } catch (ApiRefusal e) {
-            if (troubleOf(e) != Trouble.OLDER_API) {
-                throw e;
-            }
+        } catch (ChainNeeded e) {
             // The chain goes on where the splits began, and counts their records again.
             close();
             maxParallel = 1;

@@ -9,7 +9,6 @@ import io.tidemark.cli.client.Terminal;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,15 +85,16 @@ final class RangePrinter {
                 if ((isCaughtUp && follows) || (read > 0 && !Terminal.showsOutput())) {
                     hints.ifPresent(own -> own.print(read > 0));
                 }
-                Runnable print = () -> print(page.fields(), records);
+                // A run that is stopped inside a page has passed its losses, so they come first.
+                reportLosses(page.fields());
                 place.ifPresentOrElse(
                         saved -> saved.move(
                                 page.fields(),
                                 records,
                                 records.size() == page.records().size(),
                                 pages.passed(),
-                                print),
-                        print);
+                                this::print),
+                        () -> print(records));
                 if (!hasScannedLong && goesOn && !isCaughtUp && records.size() < RangePages.PAGE_RECORDS) {
                     hasScannedLong = true;
                     KeyIndexHint.afterLongScan(api, selection.source(), selection.conditions())
@@ -115,9 +115,12 @@ final class RangePrinter {
         return count;
     }
 
-    private void print(JsonNode page, List<ReadRecord> records) {
+    private void print(List<ReadRecord> records) {
         printer.print(records);
-        reportGaps(page, records);
+        records.stream()
+                .filter(record -> record.flags().contains("too_large"))
+                .forEach(record -> reportGap("partition " + record.partition() + ": the record at offset "
+                        + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
         if (selection.isBackward()) {
             records.forEach(this::warnIfTimeRises);
         }
@@ -154,19 +157,17 @@ final class RangePrinter {
         previous = Optional.of(record);
     }
 
-    private void reportGaps(JsonNode page, List<ReadRecord> records) {
-        List<String> found = new ArrayList<>();
+    private void reportLosses(JsonNode page) {
         for (JsonNode lost : page.path("lost")) {
             if (lost.path("from_offset").asLong() < lost.path("to_offset").asLong()) {
-                found.add("partition " + lost.path("partition_id") + ": the offsets from " + lost.path("from_offset")
+                reportGap("partition " + lost.path("partition_id") + ": the offsets from " + lost.path("from_offset")
                         + " to " + lost.path("to_offset") + " were deleted during the read");
             }
         }
-        records.stream()
-                .filter(record -> record.flags().contains("too_large"))
-                .forEach(record -> found.add("partition " + record.partition() + ": the record at offset "
-                        + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
-        found.forEach(gap -> err.println("tidemark: " + gap));
-        hasGaps |= !found.isEmpty();
+    }
+
+    private void reportGap(String gap) {
+        err.println("tidemark: " + gap);
+        hasGaps = true;
     }
 }

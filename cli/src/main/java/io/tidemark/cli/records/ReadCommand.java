@@ -3,6 +3,7 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiOutage;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -146,7 +147,11 @@ public final class ReadCommand implements Runnable {
         if (cursorFile.isEmpty()) {
             read(range.parameters(times), printer, needsRange, Optional.empty());
         } else {
-            try (ReadPlace place = new ReadPlace(cursorFile.get(), typedSelection(), () -> range.parameters(times))) {
+            try (ReadPlace place = new ReadPlace(
+                    cursorFile.get(),
+                    typedSelection(),
+                    () -> range.parameters(times),
+                    spec.commandLine().getErr())) {
                 resume(place, printer);
             }
         }
@@ -155,7 +160,7 @@ public final class ReadCommand implements Runnable {
         }
     }
 
-    /** Returns the options that decide the records and their order, as they were typed. */
+    /** Returns the options that decide the records, their order and their columns, as they were typed. */
     private Map<String, String> typedSelection() {
         Map<String, String> typed = new LinkedHashMap<>();
         typed.put("topic", range.source.topic);
@@ -166,6 +171,7 @@ public final class ReadCommand implements Runnable {
         typed.put("--zone", hasZone ? times.zone().getId() : "");
         typed.put("--partition", new TreeSet<>(range.source.partitions).toString());
         typed.put("--order", order.toLowerCase(Locale.ROOT));
+        typed.put("--fields", String.join(",", output.fields));
         Map<String, String> search = new TreeMap<>(filter.parameters());
         search.putAll(conditions.parameters());
         typed.put(
@@ -186,7 +192,7 @@ public final class ReadCommand implements Runnable {
         if (place.hasPrinted() && !AppendedOutput.isEmptyFile()) {
             printer.continueOutput();
         }
-        if (place.isResumed() && !printer.printsRawValues() && AppendedOutput.endsInsideALine()) {
+        if (place.isResumed() && AppendedOutput.endsInsideALine()) {
             spec.commandLine()
                     .getErr()
                     .println("tidemark: the output file ends inside a line. Delete that line; its record comes again.");
@@ -200,6 +206,11 @@ public final class ReadCommand implements Runnable {
             throw message.contains("page token")
                     ? new CommandFailure(message.replace(advice, "").strip() + " That token is in " + place.name()
                             + ". Delete this file to start again.")
+                    : e;
+        } catch (ApiOutage e) {
+            throw place.hasPrinted()
+                    ? new CommandFailure(
+                            e.getMessage() + " The output is not complete. The same command goes on where it ended.")
                     : e;
         }
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.CommandFailure;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,9 +27,12 @@ import java.util.function.Supplier;
 final class ReadPlace implements AutoCloseable {
     private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** How long Ctrl-C waits for a page that is being printed. */
-    private static final long STOP_SECONDS = 5;
+    /** Ctrl-C waits until so many records are printed, at most. It says so after this time. */
+    private static final int RECORDS_AT_ONCE = 100;
 
+    private static final long QUIET_STOP_SECONDS = 2;
+
+    private final PrintWriter err;
     private final CursorFile file;
     private final boolean isResumed;
     private final Map<Integer, Long> seenBefore = new HashMap<>();
@@ -43,7 +48,8 @@ final class ReadPlace implements AutoCloseable {
      * @param typed the options that decide the records, by name. They must be those of the first run.
      * @param range gives the parameters of the API for the typed times; only the first run asks it
      */
-    ReadPlace(Path path, Map<String, String> typed, Supplier<Map<String, String>> range) {
+    ReadPlace(Path path, Map<String, String> typed, Supplier<Map<String, String>> range, PrintWriter err) {
+        this.err = err;
         this.file = new CursorFile(path);
         try {
             Optional<ObjectNode> saved = file.read();
@@ -124,13 +130,30 @@ final class ReadPlace implements AutoCloseable {
      * @param isWhole whether the records are all that the page has left
      * @param passed offsets that the whole page has passed
      */
-    void move(JsonNode page, List<ReadRecord> records, boolean isWhole, Map<Integer, Long> passed, Runnable print) {
+    void move(
+            JsonNode page,
+            List<ReadRecord> records,
+            boolean isWhole,
+            Map<Integer, Long> passed,
+            Consumer<List<ReadRecord>> print) {
+        for (int from = 0; from == 0 || from < records.size(); from += RECORDS_AT_ONCE) {
+            int to = Math.min(records.size(), from + RECORDS_AT_ONCE);
+            step(page, records.subList(from, to), isWhole && to == records.size(), passed, print);
+        }
+    }
+
+    private void step(
+            JsonNode page,
+            List<ReadRecord> records,
+            boolean isWhole,
+            Map<Integer, Long> passed,
+            Consumer<List<ReadRecord>> print) {
         printing.lock();
         try {
             if (savedAtNanos.isEmpty()) {
                 save();
             }
-            print.run();
+            print.accept(records);
             Map<Integer, Long> last = new HashMap<>();
             records.forEach(record -> last.put(record.partition(), record.offset()));
             if (page.has("end_offsets")) {
@@ -167,8 +190,17 @@ final class ReadPlace implements AutoCloseable {
     @SuppressWarnings("LockNotBeforeTry")
     private void saveAtStop() {
         try {
-            if (printing.tryLock(STOP_SECONDS, TimeUnit.SECONDS)) {
-                saveAndRelease();
+            if (!printing.tryLock(QUIET_STOP_SECONDS, TimeUnit.SECONDS)) {
+                err.println(
+                        "tidemark: waiting until the output takes a few more records. After kill -9, the next run repeats some.");
+                printing.lock();
+            }
+            saveAndRelease();
+            if (hasPrinted() && AppendedOutput.isPipe()) {
+                err.println(
+                        "tidemark: the next run goes on after all that went into the pipe. If this signal has also stopped"
+                                + " the program that reads the pipe, its last records are lost: then delete " + name()
+                                + ".");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,8 +1,8 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.split.ChainNeeded;
 import io.tidemark.client.split.MergedPage;
-import io.tidemark.client.split.SplitApi.Trouble;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +19,7 @@ final class Pages {
     private final boolean keepsTrying;
     private final CountDownLatch closed = new CountDownLatch(1);
     private long maxWaitMs;
+    private boolean keepsChain;
 
     /** Turns false for good when a record needs the JSON form. */
     private volatile boolean takesBinary = true;
@@ -72,11 +73,15 @@ final class Pages {
         merged = Optional.of(new MergedPages(api, path, request, first, start, maxParallel, this::isClosed));
     }
 
+    boolean maySplit() {
+        return !isSplit() && !keepsChain;
+    }
+
     boolean isSplit() {
         return merged.isPresent();
     }
 
-    /** Works like {@link #fetch}. It goes back to the chain for an older API, and if a follower keeps trying after an outage. */
+    /** Works like {@link #fetch}. It also goes back to the chain if a follower keeps trying after an outage. */
     Optional<Page> merge(ObjectNode request, long wanted) {
         if (isEnded(Thread.currentThread())) {
             return Optional.empty();
@@ -87,9 +92,13 @@ final class Pages {
                 endSplits();
             }
             return Optional.of(new Page(page.fields(), page.records(), 0, page.passed()));
+        } catch (ChainNeeded e) {
+            endSplits();
+            keepsChain = true;
+            return fetch(request, false);
         } catch (TidemarkException e) {
             endSplits();
-            if (Trouble.of(e, false) == Trouble.OLDER_API || (e.isOutage() && (keepsTrying || isClosed()))) {
+            if (e.isOutage() && (keepsTrying || isClosed())) {
                 return fetch(request, false);
             }
             throw e;

@@ -158,7 +158,7 @@ final class Reader implements Iterator<TopicRecord> {
     }
 
     private boolean splitsAfter(Page last, long wanted) {
-        return !pages.isSplit()
+        return pages.maySplit()
                 && SplitRead.isWorthIt(
                         last.progress(), skipped > 0 ? 0 : last.records().size(), wanted, query.maxParallel());
     }

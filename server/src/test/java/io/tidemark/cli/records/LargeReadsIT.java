@@ -1,5 +1,6 @@
 package io.tidemark.cli.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +18,9 @@ import io.tidemark.client.Topic;
 import io.tidemark.client.TopicRecord;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -124,6 +127,67 @@ class LargeReadsIT {
 
         assertThat(count("records:read")).isEqualTo(pages);
         assertThat(count("split_bytes")).isZero();
+    }
+
+    @Test
+    void manySmallPartitionsCostOnePlanMoreThanTheirChain() {
+        Topic topic = DIRECT.topic("thin");
+        topic.create(40, "forever");
+        topic.writeAll(IntStream.range(0, 80)
+                .mapToObj(i -> NewRecord.of("n" + i).partition(i % 40).time(START.plusSeconds(i))));
+
+        assertThat(run("read", "thin", "--format=value").out().lines())
+                .containsExactlyElementsOf(
+                        IntStream.range(0, 80).mapToObj(i -> "n" + i).toList());
+        try (Tidemark client = Tidemark.builder().url(proxy.url()).connect()) {
+            assertThat(places(client.topic("thin").read(Query.all().parallel(8))))
+                    .isEqualTo(places(topic.read(Query.all())));
+        }
+
+        assertThat(count("split_bytes")).isEqualTo(2);
+        assertThat(count("max_bytes")).isZero();
+    }
+
+    @Test
+    void signalBehindAStalledPipeWaitsAndTheNextRunRepeatsNothing() throws IOException, InterruptedException {
+        List<String> values =
+                IntStream.range(0, 3_000).mapToObj(i -> i + "x".repeat(200)).toList();
+        Topic topic = DIRECT.topic("stalled");
+        topic.create(1, "forever");
+        topic.writeAll(values);
+        List<String> options = List.of(
+                "stalled", "--format=value", "--cursor-file=" + directory.resolve("cursor"), "--url=" + SERVER.url());
+        List<String> java = List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.tidemark.cli.Main",
+                "read");
+        Process first = new ProcessBuilder(
+                        Stream.concat(java.stream(), options.stream()).toList())
+                .start();
+        try (InputStream out = first.getInputStream();
+                BufferedReader err = first.errorReader(UTF_8)) {
+            // Nobody reads the pipe. Linux gives it 64 KiB, and a step of 100 records is a third of that.
+            while (out.available() < 60_000 && first.isAlive()) {
+                Thread.sleep(50);
+            }
+            Thread.sleep(500);
+            first.toHandle().destroy();
+
+            assertThat(err.readLine()).contains("waiting until the output takes");
+            String printed = new String(out.readAllBytes(), UTF_8);
+            assertThat(err.readLine()).contains("the program that reads the pipe, its last records are lost");
+            assertThat(printed.lines()).hasSizeLessThan(1_000);
+            assertThat((printed
+                                    + CommandResult.of("read", options.toArray(String[]::new))
+                                            .out())
+                            .lines())
+                    .containsExactlyElementsOf(values);
+        } finally {
+            first.destroyForcibly().waitFor();
+        }
     }
 
     @Test
@@ -318,6 +382,7 @@ class LargeReadsIT {
         events --from=-9999d --grep=1 --where=n>1       | 1 | another search
         events --from=-9999d --grep=1 --order=partition | 1 | another --order: time
         events --from=-9999d --grep=1 --partition=1     | 1 | another --partition
+        events --from=-9999d --grep=1 --fields=n        | 1 | another --fields: none
         events --from=-9999d --grep=1 --newest          | 2 | cannot have --offset, --newest or --uncommitted
         events --from=-9999d --grep=1 --order=newest    | 2 | cannot have --offset, --newest or --uncommitted
         events --from=-9999d --grep=1 --offset=start    | 2 | cannot have --offset, --newest or --uncommitted

@@ -37,6 +37,7 @@ public final class ParallelRead<R extends PlacedRecord> implements AutoCloseable
     /**
      * Returns the next page, with at most this many records. An interrupt stays set, and does not end the wait.
      *
+     * @throws ChainNeeded if the splits end early
      * @throws RuntimeException what {@link SplitApi#send} has thrown, in its turn
      */
     public synchronized MergedPage<R> next(long wanted) {

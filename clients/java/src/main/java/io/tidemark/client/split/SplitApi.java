@@ -54,7 +54,7 @@ public interface SplitApi<R> {
         TEMPORARY,
         /** A damaged batch or a missing object, which stops only its partition. */
         DAMAGE,
-        /** An API before 0.10.0 has answered, as during an upgrade. The caller should go back to the chain. */
+        /** An API before 0.10.0 has answered, as during an upgrade. */
         OLDER_API,
         FINAL;
 

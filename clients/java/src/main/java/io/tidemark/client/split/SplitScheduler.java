@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides which request of a split read starts next, and gives the answers to the merge. It has no I/O, no threads and no
@@ -247,6 +248,10 @@ public final class SplitScheduler<R extends PlacedRecord> {
     }
 
     private void addPlan(JsonNode plan) {
+        if (newestPlan.isEmpty() && hasTooSmallSplits(plan)) {
+            rests.values().forEach(rest -> rest.fail(new ChainNeeded()));
+            return;
+        }
         Map<Integer, Split<R>> lastSplits = new HashMap<>(rests);
         rests.values().forEach(Split::giveWay);
         rests = new HashMap<>();
@@ -264,6 +269,15 @@ public final class SplitScheduler<R extends PlacedRecord> {
         if (rests.isEmpty()) {
             merge.endWith(plan);
         }
+    }
+
+    private boolean hasTooSmallSplits(JsonNode plan) {
+        return sizes.areTooSmall(
+                plan.findValues("bytes").stream().mapToLong(JsonNode::asLong).sum(),
+                Math.max(
+                        1,
+                        Set.copyOf(plan.path("splits").findValues("partition_id"))
+                                .size()));
     }
 
     private Split<R> unlessSeen(Split<R> split) {
@@ -316,7 +330,8 @@ public final class SplitScheduler<R extends PlacedRecord> {
         split.state = State.DONE;
     }
 
-    public void failed(Call<R> call, RuntimeException failure, Trouble trouble, long nowMs) {
+    public void failed(Call<R> call, RuntimeException error, Trouble trouble, long nowMs) {
+        RuntimeException failure = trouble == Trouble.OLDER_API ? new ChainNeeded() : error;
         isPlanning &= call.split.isPresent();
         call.split.ifPresent(split -> split.state = State.WAITING);
         if (trouble == Trouble.TEMPORARY) {

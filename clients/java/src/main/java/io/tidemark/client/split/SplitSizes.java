@@ -15,6 +15,12 @@ final class SplitSizes {
 
     private static final long MAX_PAGE_BYTES = 6_000_000;
 
+    /** Returning a byte takes about as long as searching so many. */
+    private static final int RETURN_COST = 3;
+
+    /** A request costs about a 32nd of a full search. So many partitions are always worth a round of requests. */
+    private static final int REQUESTS_PER_PAGE = 32;
+
     /** How much a page counts, compared with the next one. */
     private static final double DECAY = 0.9;
 
@@ -41,6 +47,19 @@ final class SplitSizes {
     private long largestPage(int partitions) {
         return Math.max(
                 1, Math.min(MAX_PAGE_BYTES, read.memoryBytes() / (read.mixesPartitions() ? 2L * partitions : 2)));
+    }
+
+    /**
+     * Returns whether each request would do so little that a chain is faster, because its pages span the partitions. A search is
+     * judged only by its size: the matches of its first page say little about the rest.
+     */
+    boolean areTooSmall(long totalBytes, int partitions) {
+        double bytes = (double) totalBytes / partitions;
+        double work = read.isSearch()
+                ? bytes
+                : Math.min(bytes, largestPage(partitions) / 2.0 / share()) * (1 + RETURN_COST * share());
+        return partitions > REQUESTS_PER_PAGE
+                && work * Math.max(REQUESTS_PER_PAGE, read.maxParallel()) < MAX_SPLIT_BYTES;
     }
 
     /** Returns the size of a split whose records fill half a page. */

@@ -69,7 +69,8 @@ class SplitSchedulerTest {
         "1000,  true, 3000000,  100"
     })
     void exportStaysWithinItsMemory(int partitions, boolean mixes, long recordBytes, long printMs) {
-        ModelledTopic topic = new ModelledTopic(partitions, any -> GB * 3 / 4 / partitions, 32, mixes);
+        ModelledTopic topic =
+                new ModelledTopic(partitions, any -> GB * 3 / 4 / partitions, Math.max(32, partitions), mixes);
         topic.recordBytes = recordBytes;
         ModelledRead read = new ModelledRead(topic);
         read.printMs = printMs;
@@ -80,6 +81,34 @@ class SplitSchedulerTest {
                 .hasSize((int) (topic.bytes() / BLOCK - (mixes ? Math.max(16, partitions) : 16)))
                 .doesNotHaveDuplicates();
         assertThat(read.mostHeldBytes).isBetween(MEMORY_BYTES / 2, MEMORY_BYTES + 12_000_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // partitions, MB, width, search, by time, needs the chain
+        "1000,  1000,  32,  true,  true,  true",
+        "1000,  1000, 400,  true,  true, false",
+        "1000,  6000,   4,  true,  true, false",
+        "  32,   100,   4,  true,  true, false",
+        " 100,   500,  32, false,  true,  true",
+        " 100,   500, 400, false,  true, false",
+        " 100,   500,  32, false, false, false",
+        "1000,   300,  32, false, false,  true"
+    })
+    void manySmallSplitsGiveWayToTheChainAfterOnePlan(
+            int partitions, long megabytes, int width, boolean isSearch, boolean mixes, boolean needsChain) {
+        ModelledTopic topic = new ModelledTopic(partitions, any -> megabytes * 1_000_000 / partitions, width, mixes);
+        topic.matches = offset -> !isSearch;
+        ModelledRead read = new ModelledRead(topic);
+
+        if (needsChain) {
+            assertThatThrownBy(() -> read.read(isSearch, Long.MAX_VALUE, Map.of()))
+                    .isInstanceOf(ChainNeeded.class);
+            assertThat(read.startsMs).hasSize(1);
+        } else {
+            read.read(isSearch, Long.MAX_VALUE, Map.of());
+            assertThat(topic.readBytes).isEqualTo(topic.bytes());
+        }
     }
 
     @Test
