@@ -199,8 +199,8 @@
       <id>mutation</id>
       <properties>
         <excludedGroups>endpoint</excludedGroups>
-        <targetClasses>io.tidemark.sweep.*,io.tidemark.copy.*,io.tidemark.compaction.*,io.tidemark.maintenance.Join*</targetClasses>
-        <targetTests>io.tidemark.sweep.*Test,io.tidemark.copy.*Test,io.tidemark.compaction.*Test,io.tidemark.maintenance.*Test</targetTests>
+        <targetClasses>io.tidemark.sweep.*,io.tidemark.copy.*,io.tidemark.compaction.*,io.tidemark.repair.*,io.tidemark.maintenance.Join*,io.tidemark.maintenance.EraseKeysStep*,io.tidemark.maintenance.MergeCommit*,io.tidemark.produce.ErasureService*,io.tidemark.layout.ErasureOrders*</targetClasses>
+        <targetTests>io.tidemark.sweep.*Test,io.tidemark.copy.*Test,io.tidemark.compaction.*Test,io.tidemark.repair.*Test,io.tidemark.maintenance.*Test</targetTests>
         <threads>2</threads>
       </properties>
       <build>
@@ -217,7 +217,10 @@
                 <jvmArg>-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</jvmArg>
               </jvmArgs>
               <mutators>
-                <mutator>DEFAULTS</mutator>
+                <mutator>CONDITIONALS_BOUNDARY</mutator>
+                <mutator>FALSE_RETURNS</mutator>
+                <mutator>TRUE_RETURNS</mutator>
+                <mutator>VOID_METHOD_CALLS</mutator>
                 <mutator>REMOVE_CONDITIONALS</mutator>
               </mutators>
               <outputFormats>
