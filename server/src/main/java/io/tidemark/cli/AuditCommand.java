@@ -95,13 +95,14 @@ final class AuditCommand implements Callable<Integer> {
         }
     }
 
-    private static AuditReport audit(StorageBackend location, AuditScope scope) throws StartupException {
+    private AuditReport audit(StorageBackend location, AuditScope scope) throws StartupException {
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
         try (ItemAndObjectStores stores = ItemAndObjectStores.openReadOnly(location, environment)) {
             stores.checkLayout(environment);
             AuditReport report = new DataIntegrityAudit(
                             stores.objects(), stores.items(), environment.clock(), environment.executor())
                     .run(scope);
+            stores.describeKeptFiles().forEach(spec.commandLine().getOut()::println);
             return scope.topics().isEmpty() ? report.withDamagedFiles(stores.findDamage()) : report;
         } catch (StartupException e) {
             if (e.getCause() instanceof DataDirectoryException refusal && refusal.isDamage()) {

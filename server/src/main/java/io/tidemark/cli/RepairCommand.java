@@ -164,13 +164,23 @@ final class RepairCommand implements Callable<Integer> {
                 environment.random(),
                 environment.sleeper(),
                 environment.executor());
-        MaintenanceRunner runner =
-                new MaintenanceRunner(stores.objects(), stores.items(), ahead, MaintenanceSettings.ONLY_PROCESS);
+        MaintenanceSettings settings = new MaintenanceSettings(
+                MaintenanceSettings.MIN_MERGE_MAX_AGE,
+                MaintenanceSettings.MIN_SWEEP_GRACE,
+                1,
+                /* isOnlyProcess= */ true);
+        MaintenanceRunner runner = new MaintenanceRunner(stores.objects(), stores.items(), ahead, settings);
         Duration budget = MaintenanceRunner.MAX_RUN_TIME;
-        runner.run(
-                new MaintenanceRequest(budget, Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.REMOVE), topics));
-        runner.run(new MaintenanceRequest(budget, Set.of(MaintenanceStepName.SWEEP), Set.of()));
-        stores.findDamage().forEach(spec.commandLine().getOut()::println);
+        // A page also keeps the objects below the log start, until it is merged.
+        for (MaintenanceStepName step : List.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE)) {
+            runner.run(new MaintenanceRequest(budget, Set.of(step, MaintenanceStepName.REMOVE), topics));
+            runner.run(new MaintenanceRequest(budget, Set.of(MaintenanceStepName.SWEEP), Set.of()));
+            if (stores.findDamage().isEmpty()) {
+                stores.describeKeptFiles().forEach(spec.commandLine().getOut()::println);
+                return;
+            }
+        }
+        throw new IllegalStateException("a file is still damaged. Check the free space, and try again in a minute.");
     }
 
     private int fail(String reason) {

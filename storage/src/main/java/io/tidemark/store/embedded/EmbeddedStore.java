@@ -103,6 +103,11 @@ public final class EmbeddedStore implements AutoCloseable {
         return directory.map(opened -> opened.objects().findDamage()).orElse(List.of());
     }
 
+    /** Returns the copies of damaged files that are no longer in use. */
+    public List<Path> keptFiles() {
+        return directory.map(opened -> opened.objects().keptFiles()).orElse(List.of());
+    }
+
     /**
      * Ends {@link ItemStore#eraseDeleted} early, now and in later calls. Call it before a stop waits for maintenance. The
      * next process erases the rest.

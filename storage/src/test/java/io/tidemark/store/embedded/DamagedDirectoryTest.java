@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -258,7 +259,11 @@ class DamagedDirectoryTest {
             DirectoryContent damaged = old.withFlippedBit(PACKED, position, 0);
             Path data = write(damaged);
             try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(data, items -> {})) {
-                assertThat(store.findDamage()).singleElement().asString().contains(PACKED);
+                // The start replaces a file without a readable object by a copy that it keeps.
+                assertThat(Stream.concat(store.findDamage().stream(), store.keptFiles().stream()))
+                        .singleElement()
+                        .asString()
+                        .contains(PACKED);
             }
             assertThat(DirectoryContent.of(data).files().values()).contains(damaged.file(PACKED));
         }

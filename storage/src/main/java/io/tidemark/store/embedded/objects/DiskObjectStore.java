@@ -139,6 +139,10 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
         return packed.findDamage();
     }
 
+    public List<Path> keptFiles() {
+        return packed.keptFiles().sorted().toList();
+    }
+
     @Override
     public Optional<String> describeLoss(String key) {
         String shared = packed.filesWithLostObjects().stream()

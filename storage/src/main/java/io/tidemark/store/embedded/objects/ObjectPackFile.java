@@ -238,10 +238,8 @@ final class ObjectPackFile implements Closeable {
         for (long from = position + 1; from < limit; from += SEARCH_BYTES) {
             int count = file.read(from, bytes);
             for (int i = 0; i < Math.min(SEARCH_BYTES, limit - from); i++) {
-                boolean hasState = bytes[i] == STORED || bytes[i] == DELETED;
-                if (hasState
-                        && parse(Bytes.wrap(bytes).slice(i, count - i), from + i)
-                                .isPresent()) {
+                // The damage may end with the state of an intact object, so only the checksum counts.
+                if (parse(Bytes.wrap(bytes).slice(i, count - i), from + i).isPresent()) {
                     return Optional.of(from + i);
                 }
             }

@@ -174,12 +174,7 @@ final class SmallObjectDiskStore implements Closeable {
         } catch (IOException e) {
             throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot read objects", e);
         }
-        Stream<String> kept = keptFiles()
-                .map(path -> "File " + path + " is damaged, and was kept because it can hold records that are lost."
-                        + " Delete it when you do not need it any more.");
-        return Stream.concat(files.stream().flatMap(file -> file.damage().stream()), kept)
-                .sorted()
-                .toList();
+        return files.stream().flatMap(file -> file.damage().stream()).sorted().toList();
     }
 
     /** Returns the files with a part so damaged that it is unknown which objects it held. */
@@ -190,7 +185,7 @@ final class SmallObjectDiskStore implements Closeable {
                 .toList();
     }
 
-    private Stream<Path> keptFiles() {
+    Stream<Path> keptFiles() {
         try {
             return fileNames().stream()
                     .filter(name -> name.endsWith(ObjectPackFile.DAMAGED_SUFFIX))
@@ -325,7 +320,7 @@ final class SmallObjectDiskStore implements Closeable {
         file.setUnused();
     }
 
-    /** Moves the live objects out of each file that has deleted ones, and removes it. A damaged file stays. */
+    /** Moves the live objects out of each file that has deleted ones or damage, and removes it. A damaged object keeps its file. */
     void eraseDeleted(BooleanSupplier goesOn, LongConsumer checkRoom) throws IOException {
         for (ObjectPackFile file : retireFilesWithDeletedObjects()) {
             while (true) {
@@ -348,8 +343,9 @@ final class SmallObjectDiskStore implements Closeable {
     /** Returns these files, which get no more objects. Small copies come first, and make room for larger ones. */
     private synchronized List<ObjectPackFile> retireFilesWithDeletedObjects() throws IOException {
         List<ObjectPackFile> found = files.stream()
-                .filter(file -> file.usedBytes() < file.sizeBytes())
-                .filter(file -> !file.hasLostObjects() && !file.hasDamagedObjects())
+                .filter(file ->
+                        file.usedBytes() < file.sizeBytes() || !file.damage().isEmpty())
+                .filter(file -> !file.hasDamagedObjects())
                 .sorted(Comparator.comparingLong(ObjectPackFile::usedBytes))
                 .toList();
         if (newest.filter(found::contains).isPresent()) {
