@@ -97,7 +97,7 @@ records payments | cmp - "$directory/payments" || fail "the deleted topic has ot
 # A table of three days before needs each step.
 lose_objects
 run_page docs/backup-and-restore.md "s/--source-table-name .table/--source-table-name friday/; /^## Restore one/,/^## /d
-    s/--give-up\$/& --yes/; /y\/N/d"
+    s/8089/$free_port/; s|/tmp/old|$directory/old|; s/--give-up\$/& --yes/; /y\/N/d"
 aws dynamodb delete-table --table-name friday >/dev/null
 aws dynamodb delete-table --table-name yesterday >/dev/null
 aws s3 rb --force s3://orders-copy >/dev/null

@@ -1,6 +1,11 @@
 package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.audit.AuditReport;
+import io.tidemark.audit.AuditRule;
+import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
@@ -39,6 +44,9 @@ final class AdoptBucketCommand implements Callable<Integer> {
     @Mixin
     StorageOptions storage;
 
+    @Mixin
+    Confirmation confirmation;
+
     @Option(
             names = "--force",
             description = "also if the table refers to no object of the bucket, so that all are deleted")
@@ -57,16 +65,33 @@ final class AdoptBucketCommand implements Callable<Integer> {
         try (ItemAndObjectStores stores = ItemAndObjectStores.open(location, environment)) {
             String table = stores.items().tableName().orElseThrow();
             BucketOwnership ownership = new BucketOwnership(stores.objects(), stores.items());
+            String advice = "If this table was restored, first run `tidemark repair --from-table "
+                    + ownership.otherOwnerName().orElse("OLD_TABLE") + "`, which does not work after the adoption.";
             if (!force && ownership.hasOnlyUnknownObjects()) {
-                return fail(
-                        "the table " + table + " refers to no object of this bucket, so its maintenance would delete"
-                                + " them all. Check both names. If they are right, add --force.");
+                return fail("the table " + table + " refers to no object of this bucket, so its maintenance would"
+                        + " delete them all. Check both names. " + advice + " To adopt anyway, add --force.");
             }
+            findProblem(stores, environment).ifPresent(problem -> {
+                spec.commandLine().getErr().println("Warning: " + problem + ". " + advice);
+                confirmation.require(() -> "Hand the bucket to the table " + table + "?");
+            });
             ownership.adopt(environment);
             spec.commandLine().getOut().println("The bucket now belongs to the table " + table + ".");
             return ExitCode.OK;
         } catch (StartupException | RuntimeException e) {
             return fail(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+        }
+    }
+
+    private static Optional<String> findProblem(ItemAndObjectStores stores, RuntimeEnvironment env) {
+        try {
+            AuditReport report = new DataIntegrityAudit(stores.objects(), stores.items(), env.clock(), env.executor())
+                    .run(AuditScope.quick());
+            return report.findings().stream().anyMatch(finding -> finding.rule() == AuditRule.OBJECT_IS_COMPLETE)
+                    ? Optional.of("the table refers to missing objects")
+                    : Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.of("the search for missing objects has failed: " + e.getMessage());
         }
     }
 

@@ -102,7 +102,9 @@ final class AuditCommand implements Callable<Integer> {
             AuditReport report = new DataIntegrityAudit(
                             stores.objects(), stores.items(), environment.clock(), environment.executor())
                     .run(scope);
-            stores.describeKeptFiles().forEach(spec.commandLine().getOut()::println);
+            stores.embedded()
+                    .ifPresent(store ->
+                            store.keptFiles().forEach(spec.commandLine().getOut()::println));
             return scope.topics().isEmpty() ? report.withDamagedFiles(stores.findDamage()) : report;
         } catch (StartupException e) {
             if (e.getCause() instanceof DataDirectoryException refusal && refusal.isDamage()) {

@@ -96,14 +96,18 @@ final class RepairCommand implements Callable<Integer> {
         Instant start = environment.clock().instant();
         LogRepair.Survey survey;
         List<String> damagedFiles;
+        Optional<String> owner;
         // A directory keeps each of its bytes until the user has agreed.
         try (ItemAndObjectStores stores = ItemAndObjectStores.openReadOnly(location, environment);
                 Progress line = new Progress(spec.commandLine().getErr())) {
             survey = new LogRepair(stores.objects(), stores.items(), old, environment)
                     .survey(topic -> line.show(() -> "reading " + topic + " ..."));
             damagedFiles = stores.findDamage();
+            owner = new BucketOwnership(stores.objects(), stores.items()).otherOwnerName();
         }
         out.print(RepairText.of(survey, fromTable));
+        boolean mayBeSaved = old.isEmpty() && survey.plans().stream().anyMatch(plan -> plan.lostRecords() > 0);
+        owner.filter(any -> mayBeSaved).ifPresent(name -> out.printf(RepairText.OTHER_OWNER, name));
         List<RepairPlan> allowed = survey.plans().stream()
                 .filter(plan -> givesUp || plan.losses().isEmpty())
                 .toList();
@@ -116,6 +120,7 @@ final class RepairCommand implements Callable<Integer> {
                 repair(stores, old, allowed, start);
                 if (clearsFiles) {
                     deleteDamagedObjects(stores, survey.topics());
+                    stores.embedded().ifPresent(store -> store.keptFiles().forEach(out::println));
                 }
             }
         } else if (withLosses == 0 && survey.problems().isEmpty()) {
@@ -164,11 +169,8 @@ final class RepairCommand implements Callable<Integer> {
                 environment.random(),
                 environment.sleeper(),
                 environment.executor());
-        MaintenanceSettings settings = new MaintenanceSettings(
-                MaintenanceSettings.MIN_MERGE_MAX_AGE,
-                MaintenanceSettings.MIN_SWEEP_GRACE,
-                1,
-                /* isOnlyProcess= */ true);
+        MaintenanceSettings settings =
+                new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 1, /* isOnlyProcess= */ true);
         MaintenanceRunner runner = new MaintenanceRunner(stores.objects(), stores.items(), ahead, settings);
         Duration budget = MaintenanceRunner.MAX_RUN_TIME;
         // A page also keeps the objects below the log start, until it is merged.
@@ -176,7 +178,6 @@ final class RepairCommand implements Callable<Integer> {
             runner.run(new MaintenanceRequest(budget, Set.of(step, MaintenanceStepName.REMOVE), topics));
             runner.run(new MaintenanceRequest(budget, Set.of(MaintenanceStepName.SWEEP), Set.of()));
             if (stores.findDamage().isEmpty()) {
-                stores.describeKeptFiles().forEach(spec.commandLine().getOut()::println);
                 return;
             }
         }

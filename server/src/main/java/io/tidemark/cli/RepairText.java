@@ -2,6 +2,7 @@ package io.tidemark.cli;
 
 import io.tidemark.repair.LogRepair;
 import io.tidemark.repair.RepairPlan;
+import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -11,6 +12,8 @@ import java.util.Optional;
 
 /** What {@code tidemark repair} prints. */
 final class RepairText {
+    static final String OTHER_OWNER = "Warning: the bucket belongs to the table %1$s, which may have these records."
+            + " First try --from-table %1$s. If that is refused, see docs/backup-and-restore.md#restore-a-second-time.%n";
     private static final String INDENT = " ".repeat(10);
 
     private RepairText() {}
@@ -23,6 +26,7 @@ final class RepairText {
                     .orElse("");
             lines.add("damaged   " + nameOf(plan) + ": " + recovered + count(plan.lostRecords(), "record") + " lost");
             plan.losses().forEach(loss -> lines.add(INDENT + "lost: " + describe(loss)));
+            plan.lostObjects().forEach(key -> lines.add(INDENT + "missing or damaged: object " + key));
             plan.newLogStart().ifPresent(start -> lines.add(INDENT + "The log start moves to offset " + start + "."));
             if (!plan.failedErasures().isEmpty()) {
                 lines.add(INDENT + "Warning: erasures fail, because their tombstones at the offsets "
@@ -34,18 +38,30 @@ final class RepairText {
             }
         }
         survey.problems().forEach(problem -> lines.add("no repair " + problem));
+        survey.topics().stream().sorted().forEach(topic -> addSum(topic, survey.plans(), lines));
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 
+    private static void addSum(TopicName topic, List<RepairPlan> all, List<String> lines) {
+        List<RepairPlan> plans =
+                all.stream().filter(plan -> plan.topic().name().equals(topic)).toList();
+        String lost = count(plans.stream().mapToLong(RepairPlan::lostRecords).sum(), "record") + " lost";
+        plans.stream()
+                .flatMap(plan -> plan.losses().stream())
+                .reduce(RepairPlan.Loss::through)
+                .ifPresent(sum -> lines.add("in all    " + topic + ": " + withTimes(lost, sum)));
+    }
+
     private static String describe(RepairPlan.Loss loss) {
-        String offsets = loss.firstOffset() == loss.lastOffset()
-                ? "offset " + loss.firstOffset()
-                : "offsets " + loss.firstOffset() + " to " + loss.lastOffset();
-        if (loss.maxTimestampMs() < 0) {
-            return offsets + ", without times";
-        }
+        return loss.firstOffset() == loss.lastOffset()
+                ? withTimes("offset " + loss.firstOffset(), loss)
+                : withTimes("offsets " + loss.firstOffset() + " to " + loss.lastOffset(), loss);
+    }
+
+    private static String withTimes(String text, RepairPlan.Loss loss) {
         String from = loss.minTimestampMs() < 0 ? "up" : "from " + Instant.ofEpochMilli(loss.minTimestampMs());
-        return offsets + ", with times " + from + " to " + Instant.ofEpochMilli(loss.maxTimestampMs());
+        String times = "with times " + from + " to " + Instant.ofEpochMilli(loss.maxTimestampMs());
+        return text + ", " + (loss.maxTimestampMs() < 0 ? "without times" : times);
     }
 
     static String question(List<RepairPlan> plans) {

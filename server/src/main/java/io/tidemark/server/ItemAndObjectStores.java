@@ -199,12 +199,6 @@ public record ItemAndObjectStores(
         return embedded.map(EmbeddedStore::findDamage).orElse(List.of());
     }
 
-    public List<String> describeKeptFiles() {
-        return embedded.map(EmbeddedStore::keptFiles).orElse(List.of()).stream()
-                .map(path -> "kept      " + path + " may hold lost or erased records. The log does not need this file.")
-                .toList();
-    }
-
     @Override
     public void close() {
         closing.run();

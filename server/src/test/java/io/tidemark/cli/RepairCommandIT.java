@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.simulation.StoreInterceptor;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 @NeedsAws
@@ -29,8 +31,8 @@ class RepairCommandIT {
     private final AwsSettings restored = AwsTestEndpoint.newStores();
 
     /** The old table has merged the write to each partition, and has deleted the first records of partition 1. */
-    @Test
-    void partitionWithoutALossIsRepairedAndTheOtherNeedsGiveUp() {
+    @BeforeEach
+    void restoreATableOfThreeDaysBefore() {
         try (AwsStores old = AwsTestEndpoint.open(live);
                 AwsStores copy = AwsTestEndpoint.open(restored)) {
             TestEnvironment env = new TestEnvironment(old.items(), old.objects(), new Random(1), Runnable::run) {};
@@ -46,6 +48,10 @@ class RepairCommandIT {
             }
             env.deleteBefore(new TopicPartition(topic.name(), 1), 100);
         }
+    }
+
+    @Test
+    void partitionWithoutALossIsRepairedAndTheOtherNeedsGiveUp() {
         Map<ItemKey, Item> oldItems = AwsTestEndpoint.scan(live);
         assertThat(run("audit").status()).isEqualTo(1);
         assertThat(run("repair", "--yes").err()).contains("2 partitions with lost records", "first try --from-table");
@@ -67,6 +73,51 @@ class RepairCommandIT {
                 .doesNotContain("orders-0");
         assertThat(run("audit", "--deep").out()).contains("belongs to the table " + live.table(), "findings  none");
         assertThat(AwsTestEndpoint.scan(live)).isEqualTo(oldItems);
+    }
+
+    @Test
+    void repairWithoutTheOldTableNamesThatTableBeforeItAsks() {
+        CommandResult declined = CommandResult.withInput(new byte[0], () -> run("repair", "--give-up"));
+
+        assertThat(declined.out()).containsSubsequence("in all    orders", "First try --from-table " + live.table());
+        assertThat(declined.err()).contains("[y/N]");
+    }
+
+    @Test
+    void adoptionWithMissingObjectsWarnsAndAsksOnlyOnATerminal() {
+        String advice = "`tidemark repair --from-table " + live.table() + "`";
+        assertThat(run("adopt-bucket").err()).contains("refers to no object", advice);
+        assertThat(run("repair", "--yes", "--from-table=" + live.table()).status())
+                .isEqualTo(1);
+        Map<ItemKey, Item> before = AwsTestEndpoint.scan(restored);
+
+        CommandResult declined = adoptOnTerminal("n\n");
+
+        assertThat(declined.err()).containsSubsequence("Warning:", advice, "[y/N]");
+        assertThat(declined.status()).isEqualTo(1);
+        assertThat(AwsTestEndpoint.scan(restored)).isEqualTo(before);
+        for (CommandResult adopted : List.of(run("adopt-bucket"), adoptOnTerminal("", "--yes"))) {
+            assertThat(adopted.status()).isZero();
+            assertThat(adopted.err()).startsWith("Warning:").doesNotContain("[y/N]");
+        }
+        assertThat(adoptOnTerminal("y\n").status()).isZero();
+    }
+
+    @Test
+    void adoptionAfterTheRepairNeitherWarnsNorAsks() {
+        run("repair", "--yes", "--from-table=" + live.table(), "--give-up");
+
+        assertThat(adoptOnTerminal(""))
+                .isEqualTo(new CommandResult(0, "The bucket now belongs to the table " + restored.table() + ".\n", ""));
+    }
+
+    private CommandResult adoptOnTerminal(String typed, String... options) {
+        System.setProperty("tidemark.terminal", "inouterr");
+        try {
+            return CommandResult.withInput(typed.getBytes(UTF_8), () -> run("adopt-bucket", options));
+        } finally {
+            System.clearProperty("tidemark.terminal");
+        }
     }
 
     private CommandResult run(String command, String... options) {

@@ -73,10 +73,12 @@ class RepairCommandTest {
         CommandResult listed = repair("--yes");
         CommandResult declined = CommandResult.withInput(new byte[0], () -> repair("--give-up"));
 
-        assertThat(listed.out()).isEqualTo("""
+        assertThat(listed.out().replaceAll("data/\\w+/\\w+", "KEY")).isEqualTo("""
                 checked   2 partitions
                 damaged   a-0: 1 record lost
                           lost: offset 1, with times from 1970-01-01T00:00:02Z to 1970-01-01T00:00:02Z
+                          missing or damaged: object KEY
+                in all    a: 1 record lost, with times from 1970-01-01T00:00:02Z to 1970-01-01T00:00:02Z
                 """);
         assertThat(listed.err()).contains("1 partition with lost records", "--give-up");
         assertThat(declined.err()).contains("give up 1 record for good? [y/N]", "Nothing was changed.");

@@ -45,7 +45,7 @@ public enum AuditRule {
                     + " --from-table, and before `tidemark adopt-bucket`. See docs/backup-and-restore.md."),
     BATCH_IS_VALID(
             "The bytes of a batch differ from what was appended.",
-            "If you can, bring the object back: restore an earlier version in a bucket with versioning, or its file below"
+            "If you have a copy of the object, replace the object as docs/backup-and-restore.md shows, or its file below"
                     + " objects/ in a data directory. Otherwise `tidemark repair --give-up` gives up the damaged"
                     + " run or block, and keeps all other records."),
     SEGMENT_MATCHES_ITEM(

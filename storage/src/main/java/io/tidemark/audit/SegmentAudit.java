@@ -150,7 +150,7 @@ record SegmentAudit(
             }
             return true;
         } catch (CorruptBatchException e) {
-            findings.add(AuditRule.BATCH_IS_VALID, where, String.valueOf(e.getMessage()));
+            findings.add(AuditRule.BATCH_IS_VALID, where, "object " + key + ": " + e.getMessage());
             return false;
         }
     }

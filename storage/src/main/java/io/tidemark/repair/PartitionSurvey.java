@@ -24,6 +24,8 @@ final class PartitionSurvey {
     /** Further losses extend the last one. */
     static final int MAX_LOSSES = 1_000;
 
+    private static final int MAX_OBJECTS = 10;
+
     private final LogRepair.Stores stores;
     private final Topic topic;
     private final PartitionId partition;
@@ -34,6 +36,7 @@ final class PartitionSurvey {
     private final Set<RepairPlan.DamagedSegment> segments = new LinkedHashSet<>();
     private final NavigableMap<Long, Long> fingerprints = new TreeMap<>();
     private final Deque<RepairPlan.Loss> losses = new ArrayDeque<>();
+    private final Set<String> lostObjects = new LinkedHashSet<>();
     private Optional<ObjectId> lastSegment = Optional.empty();
     private Optional<Long> firstRecord = Optional.empty();
     private long mergeTo = -1;
@@ -72,6 +75,7 @@ final class PartitionSurvey {
                 recoveredRecords,
                 lostRecords,
                 List.copyOf(losses),
+                List.copyOf(lostObjects),
                 Optional.of(firstRecord.orElse(offsets.high()))
                         .filter(first -> !losses.isEmpty() && losses.getFirst().firstOffset() < first),
                 failedErasures(),
@@ -150,6 +154,7 @@ final class PartitionSurvey {
             return;
         }
         lostRecords += count;
+        range.inObject().filter(any -> lostObjects.size() < MAX_OBJECTS).ifPresent(in -> lostObjects.add(in.key()));
         for (RepairPlan.Loss loss : missing) {
             boolean joins = losses.size() == MAX_LOSSES
                     || (!losses.isEmpty() && losses.getLast().lastOffset() + 1 == loss.firstOffset());

@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * @param recoveredRecords how many records come from the old table
  * @param lostRecords how many records are given up. Where an item does not know its records, each offset counts.
+ * @param lostObjects the keys of the first objects with lost records
  * @param newLogStart present if the first records of the partition are lost
  * @param failedErasures the offsets of lost tombstones whose orders still have records to remove
  */
@@ -22,12 +23,13 @@ public record RepairPlan(
         long recoveredRecords,
         long lostRecords,
         List<Loss> losses,
+        List<String> lostObjects,
         Optional<Long> newLogStart,
         List<Long> failedErasures,
         Steps steps) {
     /** Lost offsets. Their records had times within these bounds; a bound of -1 is not known. */
     public record Loss(long firstOffset, long lastOffset, long minTimestampMs, long maxTimestampMs) {
-        Loss through(Loss later) {
+        public Loss through(Loss later) {
             return new Loss(
                     firstOffset,
                     later.lastOffset,

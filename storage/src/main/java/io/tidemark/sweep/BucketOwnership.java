@@ -75,6 +75,11 @@ public final class BucketOwnership {
         return otherMark().map(this::describe);
     }
 
+    /** Returns the name of that table, if it is known and is not the name of this one. Only reads. */
+    public Optional<String> otherOwnerName() {
+        return otherMark().map(BucketMark::tableName).filter(other -> !other.isEmpty() && !other.equals(name()));
+    }
+
     private Optional<BucketMark> otherMark() {
         return items.tableName().flatMap(name -> readMark()).filter(mark -> !namesThisTable(mark));
     }

@@ -103,8 +103,8 @@ public final class EmbeddedStore implements AutoCloseable {
         return directory.map(opened -> opened.objects().findDamage()).orElse(List.of());
     }
 
-    /** Returns the copies of damaged files that are no longer in use. */
-    public List<Path> keptFiles() {
+    /** Describes the copies of damaged files that are no longer in use. */
+    public List<String> keptFiles() {
         return directory.map(opened -> opened.objects().keptFiles()).orElse(List.of());
     }
 

@@ -139,8 +139,9 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
         return packed.findDamage();
     }
 
-    public List<Path> keptFiles() {
-        return packed.keptFiles().sorted().toList();
+    public List<String> keptFiles() {
+        String text = " may hold lost or erased records. The log does not need this file.";
+        return packed.keptFiles().map(path -> "kept      " + path + text).toList();
     }
 
     @Override

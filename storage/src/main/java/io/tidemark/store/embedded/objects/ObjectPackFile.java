@@ -232,13 +232,12 @@ final class ObjectPackFile implements Closeable {
         return read(object.position, STATE_BYTES)[0];
     }
 
-    /** Returns the position of the first intact header behind {@code position} and before {@code limit}. */
+    /** Returns the position of the first intact header behind {@code position} and before {@code limit}. Its state may be damaged. */
     private Optional<Long> nextObjectAfter(long position, long limit) throws IOException {
         byte[] bytes = new byte[SEARCH_BYTES + MAX_HEADER_BYTES];
         for (long from = position + 1; from < limit; from += SEARCH_BYTES) {
             int count = file.read(from, bytes);
             for (int i = 0; i < Math.min(SEARCH_BYTES, limit - from); i++) {
-                // The damage may end with the state of an intact object, so only the checksum counts.
                 if (parse(Bytes.wrap(bytes).slice(i, count - i), from + i).isPresent()) {
                     return Optional.of(from + i);
                 }
