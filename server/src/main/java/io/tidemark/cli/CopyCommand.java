@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         name = "copy",
         description = "copy a whole log into an unused one; can be stopped and run again",
         footer = {
-            "The source must not change meanwhile. See docs/copy.md.",
+            "The source must not change meanwhile. See docs/copy.md, which also shows how to copy one topic.",
             "",
             "  tidemark copy --data .tidemark --to-table orders-log --to-bucket orders-log-1234",
             "  tidemark copy --table orders-log-restored --bucket orders-log-1234 --to-data backup/",

@@ -71,7 +71,7 @@ final class ExportedSchemaCheck {
         boolean isKey = part == RecordPart.KEY;
         return problem.map(text -> "the " + (isKey ? "key" : "value") + " names the schema "
                 + path.get().substring(path.get().lastIndexOf('/') + 1) + ", " + text
-                + " Such records keep their bytes. To encode them anew, register their schema, and load into a new topic with "
+                + " Such records keep their bytes. To encode them anew, register their newest schema under a new subject, and load into a new topic with "
                 + FileSchemas.optionOf(part) + ".");
     }
 
