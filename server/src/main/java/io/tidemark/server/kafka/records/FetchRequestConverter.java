@@ -37,6 +37,9 @@ final class FetchRequestConverter {
 
     private static final long UNKNOWN_OFFSET = -1;
 
+    /** kafka-python 2.0 fetches with this version, and crashes if a partition's answer has only an empty batch. */
+    private static final short OLDEST_VERSION = 4;
+
     private final FetchRequest request;
     private final IsolationLevel isolation;
     private final EntryPermissions permissions;
@@ -146,9 +149,14 @@ final class FetchRequestConverter {
                 .toList();
     }
 
-    private static MemoryRecords records(FetchedBatches fetched, long offset, IntFunction<ByteBuffer> buffers) {
+    private MemoryRecords records(FetchedBatches fetched, long offset, IntFunction<ByteBuffer> buffers) {
         if (fetched.batches().isEmpty()) {
-            return fetched.nextOffset() > offset ? emptyBatch(offset, fetched.nextOffset() - 1) : MemoryRecords.EMPTY;
+            // A client may stay in a gap at the end, because the next new record takes it out of there.
+            boolean staysInGap = request.version() <= OLDEST_VERSION
+                    && fetched.nextOffset() >= fetched.offsets().end(isolation);
+            return fetched.nextOffset() > offset && !staysInGap
+                    ? emptyBatch(offset, fetched.nextOffset() - 1)
+                    : MemoryRecords.EMPTY;
         }
         if (fetched.bytes().isDirect()) {
             return MemoryRecords.readableRecords(fetched.bytes());

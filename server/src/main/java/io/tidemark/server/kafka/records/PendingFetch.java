@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchResponse;
 
@@ -221,10 +220,7 @@ final class PendingFetch {
     }
 
     private boolean isEnough(List<FetchResult> answers) {
-        return reads.isEmpty()
-                || hasError(answers)
-                || availableBytes(answers) >= request.minBytes()
-                || skipsOffsets(answers);
+        return reads.isEmpty() || hasError(answers) || availableBytes(answers) >= request.minBytes();
     }
 
     /**
@@ -232,6 +228,9 @@ final class PendingFetch {
      *
      * <p>If a partition has more records than fit into the response, waiting would not help. As in Kafka, this method
      * then counts the partition's size limit instead of the bytes that were read.
+     *
+     * <p>The empty batch for a gap at the end counts as no bytes. kafkajs does not skip that batch, so it would fetch
+     * again and again without a pause.
      */
     private long availableBytes(List<FetchResult> answers) {
         long size = 0;
@@ -242,17 +241,6 @@ final class PendingFetch {
             size += hasMore ? read.maxSizeBytes() : fetched.sizeBytes();
         }
         return Math.max(size, sizeBytes(answers));
-    }
-
-    /**
-     * Returns whether some partition returned no batches, but a higher next offset. This happens, for example, if
-     * compaction removed the records. The fetch then answers at once, so that the consumer can skip the gap.
-     */
-    private boolean skipsOffsets(List<FetchResult> answers) {
-        return IntStream.range(0, reads.size())
-                .anyMatch(i -> answers.get(i) instanceof FetchedBatches fetched
-                        && fetched.batches().isEmpty()
-                        && fetched.nextOffset() > reads.get(i).offset());
     }
 
     private Map<TopicPartition, PartitionOffsets> offsets(List<FetchResult> answers) {

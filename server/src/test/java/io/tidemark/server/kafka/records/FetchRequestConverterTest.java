@@ -27,7 +27,7 @@ final class FetchRequestConverterTest {
 
     @Test
     void fetchReturnsEmptyBatchToSkipDeletedOffsets() {
-        RecordBatch batch = records(5, 9).batches().iterator().next();
+        RecordBatch batch = records(5, 9, VERSION).batches().iterator().next();
 
         assertThat(batch.baseOffset()).isEqualTo(5);
         assertThat(batch.nextOffset()).isEqualTo(9);
@@ -35,20 +35,27 @@ final class FetchRequestConverterTest {
         batch.ensureValid();
     }
 
+    /** A read ends early before a damaged batch. No new record would take the client out of that gap. */
+    @Test
+    void version4GetsTheEmptyBatchOnlyIfMoreOffsetsFollow() {
+        assertThat(records(5, 8, (short) 4).batches()).hasSize(1);
+        assertThat(records(5, 9, (short) 4).batches()).isEmpty();
+    }
+
     @Test
     void fetchAtTheEndOfTheLogReturnsNoBatch() {
-        assertThat(records(9, 9).sizeInBytes()).isZero();
+        assertThat(records(9, 9, VERSION).sizeInBytes()).isZero();
     }
 
     /**
      * Returns the {@code records} field of the response to a fetch that found no batches. The fetch searched from
      * {@code offset} up to {@code nextOffset}.
      */
-    private static MemoryRecords records(long offset, long nextOffset) {
+    private static MemoryRecords records(long offset, long nextOffset, short version) {
         FetchTopic topic = new FetchTopic()
                 .setTopic("t")
                 .setPartitions(List.of(new FetchPartition().setPartition(0).setFetchOffset(offset)));
-        FetchRequest request = new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), VERSION);
+        FetchRequest request = new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), version);
         FetchedBatches fetched = FetchedBatches.none(new PartitionOffsets(0, 9, 9), nextOffset);
         return (MemoryRecords) new FetchRequestConverter(
                         request, topics(), RequestPermissions.of(ApiKeys.FETCH).entries(Permissions.ALL))
