@@ -88,7 +88,8 @@ public final class EraseCommand implements Runnable {
         ErasureOutlook outlook = new ErasureOutlook(api, topic, configs, needsOrders);
         listing.summarize(
                 "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
-        outlook.copies().forEach(listing::summarize);
+        outlook.copies(letters -> commandFor(letters, key, /* withHistory= */ true))
+                .forEach(listing::summarize);
         Map<Integer, InPartition> open = new TreeMap<>(found.partitionsOf(key));
         Map<Integer, Long> tombstones = new TreeMap<>();
         open.forEach((partition, records) -> {
@@ -156,7 +157,7 @@ public final class EraseCommand implements Runnable {
         }
         found.spellings()
                 .forEach((other, words) -> listing.summarize(words + " stays, with " + count(found.partitionsOf(other))
-                        + ". If it is the same person, run: " + commandFor(other)));
+                        + ". If it is the same person, run: " + commandFor(topic, other, history)));
         if (found.unreadSpellings() > 0) {
             listing.summarize(
                     "Another spelling stays in " + PartitionRange.count(found.unreadSpellings())
@@ -164,12 +165,12 @@ public final class EraseCommand implements Runnable {
         }
     }
 
-    private String commandFor(Bytes key) {
+    private String commandFor(String target, Bytes key, boolean withHistory) {
         String option = StrictUtf8Codec.decode(key.toByteArray())
                 .filter(plain -> Terminal.safe(plain).equals(plain))
                 .map(plain -> "--key=" + forShell(plain))
                 .orElseGet(() -> "--key-base64=" + Base64.getEncoder().encodeToString(key.toByteArray()));
-        option += history ? " --history" : "";
+        option += withHistory ? " --history" : "";
         String server = spec.commandLine().getParseResult().matchedOptions().stream()
                 .filter(given -> given.longestName().matches("--(url|user|ca|sign)"))
                 .distinct()
@@ -177,7 +178,7 @@ public final class EraseCommand implements Runnable {
                         given.stringValues().stream().map(value -> " " + given.longestName() + "=" + forShell(value)))
                 .collect(Collectors.joining());
         return "tidemark erase "
-                + (topic.startsWith("-") ? option + server + " -- " + topic : topic + " " + option + server);
+                + (target.startsWith("-") ? option + server + " -- " + target : target + " " + option + server);
     }
 
     private static String forShell(String word) {

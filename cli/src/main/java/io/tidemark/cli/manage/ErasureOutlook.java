@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Says when the bytes of an erased key are gone, and what keeps them, in one line for each thing. */
@@ -53,11 +54,15 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs, 
         return lines;
     }
 
-    List<String> copies() {
+    /** @param eraseFrom returns the command that erases the key from another topic */
+    List<String> copies(UnaryOperator<String> eraseFrom) {
+        UnaryOperator<String> advice = letters ->
+                " A rejected tombstone becomes one too, so run this after the workers have got the tombstone: "
+                        + eraseFrom.apply(letters);
         return Stream.of(
                         TopicLeftovers.table(topic, api),
-                        TopicLeftovers.deadLetters(topic, api),
-                        TopicLeftovers.lettersOfQueues(topic, api),
+                        TopicLeftovers.deadLetters(topic, api, advice),
+                        TopicLeftovers.lettersOfQueues(topic, api, advice),
                         List.of(
                                 "Copies stay in your own backups and replicas. On AWS, the backup of DynamoDB keeps them 35 days longer,"
                                         + " and a bucket with versions for bucket_noncurrent_days."))

@@ -3,6 +3,7 @@ package io.tidemark.cli.manage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
@@ -18,10 +19,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** What a topic has of one key and of its other spellings, also in open and aborted transactions. */
 final class KeyCounts {
     private static final int PAGE_RECORDS = 5_000;
+    private static final String JSON_STRING = "\"(?:[^\"\\\\]|\\\\.)*+\"";
 
     private final ApiClient api;
     private final String topic;
@@ -66,6 +69,7 @@ final class KeyCounts {
                             record);
                 }
             });
+            otherSpacings(text).forEach(other -> countExactly(Bytes.utf8(other)));
             keys.keySet().forEach(other -> spellings.put(other, "Another spelling"));
             BinarySpellings.of(text).forEach((other, name) -> {
                 countExactly(other);
@@ -81,6 +85,19 @@ final class KeyCounts {
         });
         countExactly(key);
         spellings.keySet().removeIf(other -> other.equals(key) || !keys.containsKey(other));
+    }
+
+    /** Returns a JSON object or array without spaces, and with those of Python. Leaves out the key itself. */
+    static List<String> otherSpacings(String key) {
+        if (!key.matches("(?s)\\s*[\\[{].*") || !StrictJsonMapper.isJson(key, 0)) {
+            return List.of();
+        }
+        String compact = key.replaceAll("(" + JSON_STRING + ")|\\s", "$1");
+        String spaced = compact.replaceAll("\\G(?:" + JSON_STRING + "|[^\",:])*+[,:]", "$0 ");
+        return Stream.of(compact, spaced)
+                .distinct()
+                .filter(other -> !other.equals(key))
+                .toList();
     }
 
     /** Returns the partitions that have records with exactly these bytes as their key. */

@@ -6,6 +6,7 @@ import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.RegistryClient;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Says what stays when a topic or its records are deleted, in one sentence for each thing. */
@@ -14,7 +15,7 @@ final class TopicLeftovers {
 
     /** Call this before the deletion, which takes the subscriptions along. */
     static List<String> of(String topic, ApiClient api, RegistryClient registry) {
-        return Stream.of(table(topic, api), deadLetters(topic, api), subjects(topic, registry))
+        return Stream.of(table(topic, api), deadLetters(topic, api, letters -> ""), subjects(topic, registry))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -29,18 +30,20 @@ final class TopicLeftovers {
                         .toList());
     }
 
-    static List<String> deadLetters(String topic, ApiClient api) {
+    /** @param advice gets the name of a topic with dead letters, and returns the end of its line */
+    static List<String> deadLetters(String topic, ApiClient api, UnaryOperator<String> advice) {
         return unlessRefused(
                 "The dead letters of its subscriptions stay, if it has any.",
                 () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
                         .map(found ->
                                 topic + "." + found.path("subscription_name").asText() + ".dead")
                         .filter(letters -> api.find(ApiCall.topicPath(letters)).isPresent())
-                        .map(letters -> "The topic " + letters + " stays, with the dead letters.")
+                        .map(letters ->
+                                "The topic " + letters + " stays, with the dead letters." + advice.apply(letters))
                         .toList());
     }
 
-    static List<String> lettersOfQueues(String topic, ApiClient api) {
+    static List<String> lettersOfQueues(String topic, ApiClient api, UnaryOperator<String> advice) {
         return unlessRefused(
                 "The dead letters of its queues stay, if it has any.",
                 () -> api.list("/queues").stream()
@@ -53,7 +56,8 @@ final class TopicLeftovers {
                         .flatMap(queue -> Stream.ofNullable(
                                 queue.path("dead_letter_topic").textValue()))
                         .distinct()
-                        .map(letters -> "The topic " + letters + " stays, with the dead letters.")
+                        .map(letters ->
+                                "The topic " + letters + " stays, with the dead letters." + advice.apply(letters))
                         .toList());
     }
 

@@ -42,8 +42,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class EraseCommandIT {
+    /** Stands for a space within one word of a command. */
+    private static final char SPACE = '~';
+
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
@@ -155,6 +159,81 @@ final class EraseCommandIT {
         run("", "write TOPIC v -p 1 -k " + otherPerson);
 
         assertThat(run("", "erase TOPIC -y -k " + absent).err()).contains("No record of", "Probably another person");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"id":4711}              | {"id": 4711}
+            {"id": 4711}             | {"id":4711}
+            [ 1.0 , "a, b: \\" c" ]   | [1.0, "a, b: \\" c"]
+            {"a": [1, 2], "b": "c d"} | {"a":[1,2],"b":"c d"}
+            """)
+    void jsonKeyWithOtherSpacesIsShownAndFailsUntilItIsErased(String typed, String stored) {
+        create("max.compaction.lag.ms=1d");
+        run("", "write TOPIC v -p 1 -k " + stored.replace(' ', SPACE));
+        String erase = "erase TOPIC -y -k " + typed.replace(' ', SPACE);
+
+        CommandResult result = result("", erase);
+
+        assertThat(result.err())
+                .containsOnlyOnce("Another spelling")
+                .contains("with 1 record", "--key='" + stored + "'");
+        assertThat(result.status()).isOne();
+        assertThat(run("", "erase TOPIC -y -k " + stored.replace(' ', SPACE)).err())
+                .contains("partitions: [1].")
+                .doesNotContain("Another spelling");
+        run("", erase);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c-17", "a, b", "[::1]", "{a:1}", " 42", "\"a, b\"", "[1]", "{}", "[1,2] x", ""})
+    void keyWithoutJsonSpacingCostsNoFurtherSearch(String key) {
+        assertThat(KeyCounts.otherSpacings(key)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            compact        | cleanup.policy=delete         | true
+            compact,delete | --reset cleanup.policy        | true
+            compact        | cleanup.policy=delete,compact | false
+            compact        | retention.ms=1d               | false
+            delete         | cleanup.policy=delete         | false
+            """)
+    void configureWarnsIfItEndsCompaction(String policy, String change, boolean warns) {
+        run("", "topics create TOPIC cleanup.policy=" + policy);
+
+        String err = run("", "topics configure TOPIC " + change).err();
+
+        assertThat(err.contains("tombstones no longer erase") && err.contains("--history"))
+                .as(err)
+                .isEqualTo(warns);
+    }
+
+    @Test
+    void erasureThatLostItsCompactionCanBeRepeatedWithHistory() {
+        create("delete.retention.ms=0");
+        run("", "write TOPIC secret -k k");
+        run("", "erase TOPIC -k k --history -y");
+        run("", "topics configure TOPIC cleanup.policy=delete");
+
+        run("", "erase TOPIC -k k --history -y");
+        SERVER.runMaintenance();
+
+        assertThat(run("", "read TOPIC --key k").out()).isEmpty();
+    }
+
+    @Test
+    void lineAboutDeadLettersHasTheCommandForTheirTopic() {
+        create("max.compaction.lag.ms=1d");
+        run("", "write TOPIC v -k k");
+        run("", "queues create TOPIC packers");
+
+        assertThat(run("", "erase TOPIC -k k -y").err().lines())
+                .filteredOn(line -> line.contains("dlq.packers stays"))
+                .singleElement()
+                .asString()
+                .contains("after the workers have got the tombstone")
+                .endsWith("tidemark erase dlq.packers --key=k --history --url=" + url);
     }
 
     @Test
@@ -383,7 +462,9 @@ final class EraseCommandIT {
     }
 
     private CommandResult result(String input, String line) {
-        String[] words = (line.replace("TOPIC", topic) + " --url " + url).split(" ", -1);
+        String[] words = Stream.of((line.replace("TOPIC", topic) + " --url " + url).split(" ", -1))
+                .map(word -> word.replace(SPACE, ' '))
+                .toArray(String[]::new);
         return CommandResult.withInput(
                 input.getBytes(UTF_8), () -> CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length)));
     }
