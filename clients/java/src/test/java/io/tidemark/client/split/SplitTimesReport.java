@@ -11,6 +11,9 @@ import java.util.Locale;
 public final class SplitTimesReport {
     private static final long DAY_BYTES = 86_000_000_000L;
 
+    /** What a small split of the benchmark takes beyond its bytes. */
+    private static final long REQUEST_MS = 140;
+
     private SplitTimesReport() {}
 
     public static void main(String[] arguments) {
@@ -31,6 +34,7 @@ public final class SplitTimesReport {
         ModelledTopic topic = new ModelledTopic(partitions, any -> bytes / partitions, width, mixes);
         ModelledRead read = new ModelledRead(topic);
         read.msPerMegabyte = msPerMegabyte;
+        read.overheadMs = REQUEST_MS;
         if (what.equals("search")) {
             topic.matches = offset -> offset % 5_000 == 300;
             topic.recordBytes = 1_000;
