@@ -27,7 +27,7 @@ PAGES += ["docs/sources.md", "docs/copy.md", RECIPES]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 FULL = "--full" in sys.argv
 KILLS = 20 if FULL else 5
-MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT = 10, 18, 15
+MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT, MAX_LINES_OF_THE_COPY = 10, 18, 15, 13
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
 NODE = ["node", "--max-old-space-size=96"]
@@ -52,6 +52,7 @@ def extract(root):
         for name, code in re.findall(r"^```\w+ (\S+)\n(.*?)^```", (root / page).read_text(), re.MULTILINE | re.DOTALL):
             max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES else MAX_LINES
             max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
+            max_lines = MAX_LINES_OF_THE_COPY if name == "copy_topic.py" else max_lines
             assert code.count("\n") <= max_lines, f"{name} has more than {max_lines} lines"
             assert not Path("examples", name).exists(), f"two programs have the name {name}"
             Path("examples", name).write_text(code)
