@@ -13,6 +13,7 @@ public final class TwoWaySearch implements Predicate<Bytes> {
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long LOW_BITS = 0x0101010101010101L;
     private static final long HIGH_BITS = 0x8080808080808080L;
+    private static final int STEP = 2 * Long.BYTES;
 
     static {
         // If the quick compiler meets a use of the handle that has never run, it makes a slow call of it for ever.
@@ -77,7 +78,7 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         return -1;
     }
 
-    /** Returns the first place at which both ends of the text match, or {@code last + 1}. Tries eight places at once. */
+    /** Returns the first place at which both ends of the text match, or {@code last + 1}. Tries 16 places at once. */
     private int skipTo(byte[] data, int from, int last) {
         int distance = part.size() - 1;
         byte begin = part.sharedArray()[part.start()];
@@ -85,10 +86,22 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         long begins = LOW_BITS * (begin & 0xff);
         long ends = LOW_BITS * (end & 0xff);
         int at = from;
-        for (; at <= last - Long.BYTES; at += Long.BYTES) {
+        // Each record is also searched for a backslash, and a single byte needs only half of the loads.
+        if (distance == 0) {
+            while (at < last - STEP
+                    && (zeroBytes(wordAt(data, at) ^ begins) | zeroBytes(wordAt(data, at + Long.BYTES) ^ begins))
+                            == 0) {
+                at += STEP;
+            }
+        } else {
             // One test for both ends: in real text, the processor cannot predict a test for the first byte alone.
-            if (hasZeroByte((wordAt(data, at) ^ begins) | (wordAt(data, at + distance) ^ ends))) {
-                break;
+            for (; at < last - STEP; at += STEP) {
+                int next = at + Long.BYTES;
+                long first = (wordAt(data, at) ^ begins) | (wordAt(data, at + distance) ^ ends);
+                long second = (wordAt(data, next) ^ begins) | (wordAt(data, next + distance) ^ ends);
+                if ((zeroBytes(first) | zeroBytes(second)) != 0) {
+                    break;
+                }
             }
         }
         while (at <= last && (data[at] != begin || data[at + distance] != end)) {
@@ -101,8 +114,9 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         return (long) WORDS.get(data, at);
     }
 
-    private static boolean hasZeroByte(long word) {
-        return ((word - LOW_BITS) & ~word & HIGH_BITS) != 0;
+    /** Returns 0 unless the word has a zero byte. */
+    private static long zeroBytes(long word) {
+        return (word - LOW_BITS) & ~word & HIGH_BITS;
     }
 
     /** The sign is 1 for the usual order of bytes, and -1 for the reverse order. */

@@ -57,6 +57,21 @@ class BytesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "ab", "é", "a text of more than sixteen bytes"})
+    void textIsFoundAtEachPlaceButNotBeyondTheSlice(String text) {
+        Bytes part = Bytes.utf8(text);
+        for (int before = 0; before < 50; before++) {
+            for (int after = 0; after < 50; after++) {
+                Bytes data = Bytes.utf8("-".repeat(before) + text + "-".repeat(after));
+
+                assertThat(data.indexOf(part)).isEqualTo(before);
+                assertThat(data.slice(0, before + part.size() - 1).indexOf(part))
+                        .isEqualTo(-1);
+            }
+        }
+    }
+
     private static void assertFoundAsInAString(String data, String part) {
         if (Bytes.utf8("x" + data).slice(1, data.length()).indexOf(Bytes.utf8(part)) != data.indexOf(part)) {
             throw new AssertionError(part + " in " + data);
