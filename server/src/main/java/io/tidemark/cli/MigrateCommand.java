@@ -64,7 +64,7 @@ final class MigrateCommand implements Callable<Integer> {
             out.println(summary(result));
             return result.damaged().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         } catch (StartupException | RuntimeException e) {
-            err.println("tidemark: not migrated: "
+            err.println("tidemark: " + (dryRun ? "cannot check the layout: " : "not migrated: ")
                     + Optional.ofNullable(e.getMessage()).orElse(e.toString()));
             return ExitCode.SOFTWARE;
         }

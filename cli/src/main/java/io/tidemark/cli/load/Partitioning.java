@@ -13,7 +13,8 @@ enum Partitioning {
         private static final long serialVersionUID = 1L;
 
         MixedException(Part.Producer earlier) {
-            super("The load of this file began " + (earlier.keepsPartitions() ? "with" : "without")
+            super("The load of this file, or of one with the same records, began "
+                    + (earlier.keepsPartitions() ? "with" : "without")
                     + " --keep-partitions. Run it in the same way, or load into a new topic.");
         }
     }

@@ -89,7 +89,11 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         long retentionBytes = number("retention.bytes");
         long batchBytes = file.largestRecordBytes() + OVERHEAD_BYTES;
         String any = "=" + Long.MAX_VALUE;
-        refuseIf(isCompacted(), "keep only the newest record of each key", "cleanup.policy=delete");
+        // The policy alone would start a retention that has had no effect so far.
+        String keepAll = configs.getOrDefault("cleanup.policy", "").contains("delete")
+                ? ""
+                : " retention.ms=-1 retention.bytes=-1";
+        refuseIf(isCompacted(), "keep only the newest record of each key", "cleanup.policy=delete" + keepAll);
         refuseIf(
                 "LogAppendTime".equals(configs.get("message.timestamp.type")),
                 "replace the times of the records",

@@ -23,6 +23,10 @@ record ConfigChanges(Map<String, String> values, List<String> resets) {
         return values.isEmpty() && resets.isEmpty();
     }
 
+    boolean names(String config) {
+        return values.containsKey(config) || resets.contains(config);
+    }
+
     /** Returns the call that changes the topic or the group with this path. */
     ApiCall callFor(String path) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();

@@ -138,7 +138,7 @@ public final class TopicsCommand implements Runnable {
         }
         ApiClient api = connection.connect();
         if (!changes.isEmpty()) {
-            List<String> warnings = lostErasures(api, topic, changes);
+            List<String> warnings = CleanupWarnings.of(api, topic, changes);
             api.bytes(changes.callFor(ApiCall.topicPath(topic)));
             listing.say("Changed the configs of " + topic + ".");
             warnings.forEach(listing::warn);
@@ -150,24 +150,6 @@ public final class TopicsCommand implements Runnable {
                     JsonNodeFactory.instance.objectNode().put("partitions_count", partitions.get())));
             listing.say("The topic " + topic + " has " + partitions.get() + " partitions.");
         }
-    }
-
-    /** Returns a warning if the changes will end compaction, on which the erasures of a compacted topic rely. */
-    private static List<String> lostErasures(ApiClient api, String topic, ConfigChanges changes) {
-        String policy = "cleanup.policy";
-        if (!changes.resets().contains(policy)
-                && changes.values().getOrDefault(policy, "compact").contains("compact")) {
-            return List.of();
-        }
-        String warning = "Without compaction, tombstones no longer erase. Repeat each recent erasure of " + topic
-                + " with \"tidemark erase --history\", even if it had that option.";
-        return TopicLeftovers.unlessRefused(
-                warning,
-                () -> api.list(ApiCall.topicPath(topic) + "/configs").stream()
-                        .filter(config -> config.path("name").asText().equals(policy))
-                        .filter(config -> config.path("value").asText().contains("compact"))
-                        .map(config -> warning)
-                        .toList());
     }
 
     @Command(

@@ -183,6 +183,14 @@ class LoadCommandIT {
     }
 
     @Test
+    void adviceForACompactedTopicStartsNoRetention() throws IOException {
+        api.createTopic("only-compacted", Optional.empty(), Map.of("cleanup.policy", "compact"));
+
+        assertThat(load("only-compacted", lines(2)).err())
+                .contains("cleanup.policy=delete retention.ms=-1 retention.bytes=-1");
+    }
+
+    @Test
     @Exhaustive
     void newTopicTakesLargeRecordsAndFutureTimes() throws IOException {
         String line = "2999-01-01 " + "x".repeat(2_000_000);

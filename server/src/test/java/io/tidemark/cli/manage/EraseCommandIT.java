@@ -209,6 +209,29 @@ final class EraseCommandIT {
                 .isEqualTo(warns);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            compact                                   | cleanup.policy=delete                      | retention.ms=-1
+            compact                                   | --reset cleanup.policy                     | retention.ms=-1
+            compact                                   | cleanup.policy=compact,delete              | retention.ms=-1
+            compact retention.ms=-1 retention.bytes=9 | cleanup.policy=delete                      | retention.bytes=-1
+            compact retention.ms=-1                   | cleanup.policy=delete                      |
+            compact                                   | cleanup.policy=delete retention.ms=30d     |
+            compact                                   | cleanup.policy=delete --reset retention.ms |
+            compact,delete                            | cleanup.policy=delete                      |
+            """)
+    void configureWarnsIfItStartsARetentionThatItDoesNotName(String configs, String change, String remedy) {
+        run("", "topics create TOPIC cleanup.policy=" + configs);
+
+        String err = run("", "topics configure TOPIC " + change).err();
+
+        if (remedy == null) {
+            assertThat(err).doesNotContain("now deletes");
+        } else {
+            assertThat(err).containsOnlyOnce("now deletes").contains(remedy);
+        }
+    }
+
     @Test
     void erasureThatLostItsCompactionCanBeRepeatedWithHistory() {
         create("delete.retention.ms=0");
