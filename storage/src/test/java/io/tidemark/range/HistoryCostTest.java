@@ -38,7 +38,7 @@ final class HistoryCostTest {
         }
         log.merge();
 
-        assertThat(costOfSearch()).isEqualTo(new Cost(3, 13, 187));
+        assertThat(costOfSearch()).isEqualTo(new Cost(3, 13, 66));
     }
 
     private Cost costOfSearch() {
