@@ -1188,8 +1188,12 @@ class BeforeSplits(WithSplits):
     def test_earlier_release_gives_one_split_that_is_the_whole_read(self):
         self.create(partitions=2)
         self.write_rows(8, 2)
+        queries = [{}, {"start": at(2), "end": at(7)}, {"search": "tea"}]
+        # The oldest release refuses these reads, with or without splits.
+        if HOST != "release":
+            queries += [{"start": at(2), "end": at(7), "newest_first": True}, {"key": "k1"}]
 
-        for query in {}, {"start": at(2), "end": at(7), "newest_first": True}, {"search": "tea"}, {"key": "k1"}:
+        for query in queries:
             plan = self.do("splits", query=query)
             self.proxy.fate = self.shrink
 
