@@ -140,7 +140,7 @@ final class PartitionScanner {
 
     /** Returns what {@link #timeMs} becomes at the next step without any request. */
     long knownTimeMs() {
-        return found.isEmpty() ? Math.min(timeMs, keys.ceilingMs(unread)) : timeMs;
+        return found.isEmpty() && timeMs != keptTurnMs() ? Math.min(timeMs, keys.ceilingMs(unread)) : timeMs;
     }
 
     boolean hasStarted() {
@@ -173,7 +173,12 @@ final class PartitionScanner {
 
     /** Puts the cursor ahead of all others. So each later page meets the damage before it can fill the caller's limit. */
     void keepTurn() {
-        timeMs = unread.isBackward() ? Long.MAX_VALUE : SegmentOrPage.NO_TIMESTAMP;
+        timeMs = keptTurnMs();
+    }
+
+    /** Only a match replaces this time. The damaged batch's own time would let disordered partitions overtake it. */
+    private long keptTurnMs() {
+        return unread.isBackward() ? Long.MAX_VALUE : SegmentOrPage.NO_TIMESTAMP - 1;
     }
 
     /** Returns the next match, or empty if {@link #step} must find it first. */
@@ -368,6 +373,7 @@ final class PartitionScanner {
             BatchByteRange first = current.listed().get(0);
             // Behind an aborted range, the next record can be older. Only a search may pass over that.
             if (!unread.isBackward()
+                    && timeMs != keptTurnMs()
                     && (query.testsContent()
                             || !current.stretch()
                                     .mayHide(first, query.selection().isolation()))) {

@@ -80,6 +80,22 @@ class DamagedRangeTest {
                 .containsExactly(45L);
     }
 
+    /** Each page has one record fewer than the caller still wants, so a later page must meet the damage again. */
+    @ParameterizedTest
+    @CsvSource({"TIME, 3, 10 15 20 25 30 35 45 1 2", "NEWEST, 0, 40 30 20 3 2 1 45 35"})
+    void laterPageMeetsTheDamageAlthoughTheTimesOfAnotherPartitionTurnRound(
+            RangeQuery.Order order, int offset, String expected) {
+        log.append(1, 1, 1, 2, 3);
+        log.damageBatch(log.partition(0), offset);
+        RangeQuery query = log.query(TimeRange.ALL, order);
+        int wanted = expected.split(" ").length + 1;
+
+        RangePage first = log.read(query, Optional.empty(), wanted);
+
+        assertThat(times(first)).map(String::valueOf).containsExactly(expected.split(" "));
+        assertNamesDamage(log.reader.readRange(query, first.nextToken(), limits(1)), offset);
+    }
+
     @Test
     void followingReadFailsAtTheDamageToo() {
         log.damageBatch(log.partition(0), 3);
