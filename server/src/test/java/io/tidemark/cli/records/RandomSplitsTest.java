@@ -215,6 +215,10 @@ class RandomSplitsTest {
                     .map(order -> "records?order=" + lower(order)
                             + (trial.timestamps == Timestamps.SORTED && trial.random.nextBoolean() ? "&search=1" : ""))
                     .toList();
+            ShuffledSplits before = new ShuffledSplits(trial.log.process(), trial.log.clock(), new Random(seed));
+            List<List<Row>> sound = targets.stream()
+                    .map(target -> rows(before.chain(target, before.send(target), Long.MAX_VALUE)))
+                    .toList();
             damageABatch(trial);
             List<Answer<ReadRecord>> firsts = targets.stream()
                     .map(target -> trial.api.firstDespiteDamage(target))
@@ -226,6 +230,13 @@ class RandomSplitsTest {
                 Outcome merged = trial.api.inSplits(target, ORDERS.get(i % 3), firsts.get(i % 3), limit);
 
                 Outcome chain = trial.api.chain(target, firsts.get(i % 3), limit);
+                if (merged.records.size() == limit) {
+                    assertEqual(rows(merged), sound.get(i % 3).subList(0, (int) limit), target + ", before the damage");
+                    // A plan can prove that the damaged batch is too old, where a chain must read that batch.
+                    if (target.contains("newest") && !chain.error.isEmpty()) {
+                        continue;
+                    }
+                }
                 assertThat(merged.error).as(target).isEqualTo(chain.error);
                 assertEqual(rows(merged), rows(chain), target + ", " + chain.error);
                 errors.addAndGet(merged.error.isEmpty() ? 0 : 1);
