@@ -2,13 +2,19 @@ package io.tidemark.range;
 
 import static io.tidemark.range.RangeTestTopic.limits;
 import static io.tidemark.range.RangeTestTopic.times;
+import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.BatchReference;
+import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +100,30 @@ class DamagedRangeTest {
 
         assertThat(times(first)).map(String::valueOf).containsExactly(expected.split(" "));
         assertNamesDamage(log.reader.readRange(query, first.nextToken(), limits(1)), offset);
+    }
+
+    /** The key index knows that partition 0 has no time after 3. That must not let the time 45 pass the damage. */
+    @Test
+    void laterPageOfAReadByKeyMeetsTheDamageToo() {
+        KeyedLog keyed = new KeyedLog(2);
+        keyed.append(0, 3, 1, offset -> "k");
+        keyed.maintain();
+        keyed.append(0, 1, 1, offset -> "k");
+        keyed.damageBatch(new TopicPartition(keyed.topic.name(), 0), 0);
+        keyed.run(StoreInterceptor.NONE, MaintenanceStepName.SEAL);
+        for (long time : new long[] {45, 1, 2}) {
+            NewRecord record = new NewRecord(time, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of());
+            value(KeyedLog.produce(
+                    keyed.process(),
+                    new TopicPartition(keyed.topic.name(), 1),
+                    BatchWriter.plain(List.of(record), Optional.empty())));
+        }
+        RangeQuery query = keyed.query(KeyedLog.key("k"), RangeQuery.Order.NEWEST, TimeRange.ALL);
+
+        RangePage first = value(keyed.process().readRange(query, Optional.empty(), limits(3)));
+
+        assertThat(times(first)).containsExactly(2L, 1L);
+        assertNamesDamage(keyed.process().readRange(query, first.nextToken(), limits(1)), 3);
     }
 
     @Test
