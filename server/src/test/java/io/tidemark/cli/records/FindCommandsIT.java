@@ -7,6 +7,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.testing.TidemarkServer;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -175,6 +176,34 @@ class FindCommandsIT {
     }
 
     @Test
+    @Exhaustive
+    void histogramWithBoundsNamesExactOnATerminal() throws Exception {
+        run("topics create mixed --partitions=1 retention.ms=-1");
+        try (KafkaProducer<String, String> producer = producer(Map.of("linger.ms", 60_000, "batch.size", 1_000_000))) {
+            // Each batch has a record of each bar, so a count must open it.
+            for (int i = 0; i < 90; i++) {
+                var early = producer.send(new ProducerRecord<>("mixed", 0, DAY.toEpochMilli(), null, "x"));
+                var late = producer.send(
+                        new ProducerRecord<>("mixed", 0, DAY.toEpochMilli() + 3_600_000, null, "x".repeat(900_000)));
+                producer.flush();
+                assertThat(late.get().offset()).isEqualTo(early.get().offset() + 1);
+            }
+        }
+
+        assertThat(result("histogram mixed --by hour").err()).isEmpty();
+        System.setProperty("tidemark.terminal", "err");
+        try {
+            assertThat(result("histogram mixed --by hour").err()).contains("only bounds. --exact");
+            CommandResult exact = result("histogram mixed --by hour --exact");
+            assertThat(exact.err()).doesNotContain("only bounds");
+            assertThat(exact.out().lines()).hasSize(2).allMatch(bar -> bar.contains("\"at_least\":90,\"at_most\":90"));
+        } finally {
+            System.clearProperty("tidemark.terminal");
+        }
+        run("topics delete mixed --yes");
+    }
+
+    @Test
     void keyIsFollowedFromTheEnd() {
         run("write live old --key k");
         CompletableFuture<List<String>> follower =
@@ -214,8 +243,13 @@ class FindCommandsIT {
     }
 
     private static KafkaProducer<String, String> producer() {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", SERVER.bootstrapServers()), new StringSerializer(), new StringSerializer());
+        return producer(Map.of());
+    }
+
+    private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("bootstrap.servers", SERVER.bootstrapServers());
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
     private static String offsets(String line) {
