@@ -100,6 +100,19 @@ class MigrateCommandTest {
         assertThat(DirectoryContent.of(data)).isEqualTo(killed);
     }
 
+    /** An empty table or directory has a layout too, which says nothing about the log that the user meant. */
+    @Test
+    void logWithoutTopicsGetsAWarning() throws IOException {
+        Path data = directory.resolve("blank");
+        EmbeddedStore.open(data).close();
+
+        CommandResult dryRun = CommandResult.of("migrate", "--data", data.toString(), "--dry-run");
+
+        assertThat(dryRun.status()).isZero();
+        assertThat(dryRun.err()).contains("warning: this log has no topics");
+        assertThat(run("migrate", data).err()).contains("warning: this log has no topics");
+    }
+
     @Test
     void missingDirectoryIsNotCreated() {
         Path missing = directory.resolve("missing");
