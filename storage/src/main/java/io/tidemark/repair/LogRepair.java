@@ -162,7 +162,7 @@ public final class LogRepair {
         }
         if (!new StoreLayout(items, stores.environment().clock()).reaches(ItemFormatVersion.SWAPS)) {
             throw new RepairException(
-                    "the data needs layout 5. Run `tidemark migrate` on it first; see docs/upgrading.md.");
+                    "the data needs layout 5. Run `tidemark migrate` on it first, unless a release before 0.8.0 must open it; see docs/upgrading.md.");
         }
         if (items.tableName().isPresent()) {
             BucketOwnership ownership = new BucketOwnership(stores.objects(), items);
