@@ -2,15 +2,46 @@ package io.tidemark.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.record.BatchCompactor;
+import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompactionDecision;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.StoredBatch;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class NewestPerKeyFilterTest {
     private static final long SCAN_END = 100;
     private static final long NEWEST = 50;
+
+    private static StoredBatch tombstoneAt(long offset) {
+        NewRecord tombstone = new NewRecord(1, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of());
+        return StoredBatch.at(offset, BatchWriter.plain(List.of(tombstone), Optional.empty()));
+    }
+
+    private static NewestPerKeyFilter filterOf(StoredBatch batch, long nowMs) {
+        return NewestPerKeyFilter.of(new KeyOffsetTable(5, 1 << 10), SCAN_END, batch, Instant.ofEpochMilli(nowMs));
+    }
+
+    @Test
+    void tombstoneExpiresAtItsHorizonAndNotBefore() {
+        StoredBatch marked = BatchCompactor.compact(tombstoneAt(NEWEST), filterOf(tombstoneAt(NEWEST), 0), 1_000)
+                .orElseThrow();
+
+        assertThat(filterOf(marked, 999).horizonHasPassed()).isFalse();
+        assertThat(filterOf(marked, 1_000).horizonHasPassed()).isTrue();
+    }
+
+    @Test
+    void batchThatReachesTheEndOfTheScanIsNotFullyScanned() {
+        assertThat(filterOf(tombstoneAt(SCAN_END - 1), 0).isFullyScanned()).isTrue();
+        assertThat(filterOf(tombstoneAt(SCAN_END), 0).isFullyScanned()).isFalse();
+    }
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({

@@ -505,6 +505,9 @@ final class LogCopyTest {
                 });
 
         assertThatThrownBy(() -> copy(writes)).hasMessageContaining("has changed");
+
+        copy(StoreInterceptor.NONE);
+        assertCopied();
     }
 
     @Test
@@ -575,6 +578,79 @@ final class LogCopyTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostObjectWhoseLastRecordIsAtTheLogStartIsNeeded(boolean isMerged) {
+        source.append(topic, 0, LARGE);
+        if (isMerged) {
+            source.mergeAll();
+        }
+        source.deleteBefore(new TopicPartition(topic.name(), 0), LARGE.length - 1);
+        source.objects().delete(source.keys(""));
+
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll("The object", "grace");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, 0", "10000, 5", "9000000, 0", "9000000, 8500000"})
+    void objectThatGoesOrShrinksAfterTheListingFailsTheCopy(int sizeBytes, int leftBytes) {
+        source.append(topic, 0, LARGE);
+        String key = source.keys("data/").get(0);
+        replaceInSource(key, sizeBytes);
+        FaultInjector reads = new FaultInjector()
+                .beforeFirst(
+                        call -> call.kind() == StoreCall.CallType.GET_OBJECT, () -> replaceInSource(key, leftBytes));
+
+        assertThatThrownBy(() -> copy(reads, StoreInterceptor.NONE, 5)).hasMessageContainingAll(key, "grace");
+        assertThat(target.exists(key)).isFalse();
+    }
+
+    private void replaceInSource(String key, int sizeBytes) {
+        source.objects().delete(List.of(key));
+        if (sizeBytes > 0) {
+            source.objects().putIfAbsent(key, Bytes.wrap(new byte[sizeBytes]));
+        }
+    }
+
+    @Test
+    void sourceThatIsAnUnfinishedCopyIsRefused() {
+        source.items()
+                .put(
+                        UnfinishedCopy.KEY,
+                        new UnfinishedCopy("", 1, UnfinishedCopy.Phase.CONTENT, 1).encode(),
+                        List.of());
+
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("itself an unfinished copy");
+    }
+
+    @Test
+    void topicWhoseDeletionHasStoppedHalfWayDoesNotArrive() {
+        Topic deleted = source.create("deleted", 1);
+        source.append(deleted, 0, LARGE);
+        Tidemark stopping = source.process(new FaultInjector().fail(call -> call.kind() == StoreCall.CallType.DELETE));
+        assertThatThrownBy(() -> stopping.topics().delete(deleted.name()))
+                .isInstanceOf(StoreUnavailableException.class);
+        assertThat(source.items().get(TopicItem.key(deleted.name()))).isPresent();
+
+        assertThat(copy(StoreInterceptor.NONE).topics()).isOne();
+
+        assertThat(target.process().topics().all()).containsExactly(topic);
+        assertThat(target.keys("data/")).isEmpty();
+    }
+
+    /** A release before 0.9.0 does not know the mark, and lets a client create a topic. */
+    @Test
+    void topicThatAppearsInTheTargetFailsTheCopy() {
+        SweepEnvironment other = new SweepEnvironment(3);
+        ItemKey key = TopicItem.key(other.create("orders", 1).name());
+        FaultInjector writes = new FaultInjector()
+                .beforeFirst(
+                        write(StoreLayout.key()),
+                        () -> target.items().put(key, other.items().get(key).orElseThrow(), List.of()));
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("written to the target");
+    }
+
+    @ParameterizedTest
     @CsvSource({"T, a, topics", "RS, 1, schemas", "U, user#ann, users", "N, producer-ids, producer ids"})
     void usedTargetIsRefusedAndNotChanged(String partitionKey, String sortKey, String cause) {
         target.items()
@@ -604,6 +680,9 @@ final class LogCopyTest {
                                 .initProducer(InitProducerIdParameters.begin(Optional.empty(), Duration.ofMinutes(1))));
 
         assertThatThrownBy(() -> copy(writes)).hasMessageContaining("written to the target");
+
+        copy(StoreInterceptor.NONE);
+        assertCopied();
     }
 
     /** The sample has subscriptions, open transactions, and the function of a queue with an open redrive. */

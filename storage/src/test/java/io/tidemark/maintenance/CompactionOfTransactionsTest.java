@@ -22,6 +22,20 @@ final class CompactionOfTransactionsTest {
     private static final ProducerEpoch SECOND = new ProducerEpoch(8, (short) 0);
 
     @Test
+    void markerIsNoNewerRecordOfAKeyWithTheSameBytes() {
+        CompactedTopicEnvironment topic = new CompactedTopicEnvironment(1);
+        ProducerEpoch producer = new ProducerEpoch(7, (short) 0);
+        topic.appendIn(producer, "\0\0\0\1=v@1");
+        topic.end(producer, true);
+        topic.merge();
+
+        topic.compact();
+
+        assertThat(topic.offsets().cleaned()).isEqualTo(2);
+        assertThat(topic.existingOffsets()).containsExactly(0L);
+    }
+
+    @Test
     void abortedRecordDoesNotReplaceOlderRecordWithSameKey() {
         CompactedTopicEnvironment compacted = env(1);
         compacted.append("k=a@100");

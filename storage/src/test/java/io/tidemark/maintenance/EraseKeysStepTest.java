@@ -8,34 +8,50 @@ import static io.tidemark.maintenance.MaintenanceStepName.SEAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Tidemark;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -282,6 +298,128 @@ final class EraseKeysStepTest {
         assertThat(log.existingOffsets()).containsExactly(0L, 2L);
     }
 
+    /** After a restore, an order can name an offset that now has an earlier record of the same key. */
+    @ParameterizedTest
+    @CsvSource({"k=v@1, 1", "k@1, -1"})
+    void recordAtTheOffsetOfAnOrderFromAnotherHistoryIsErasedToo(String record, long next) {
+        log.append(record);
+        store(List.of(new Order(0, 5, next, log.clock().millis())));
+        long tombstone = log.erase("k");
+
+        runDue();
+
+        assertThat(log.existingOffsets()).containsExactly(tombstone);
+    }
+
+    @Test
+    void finishedOrderFromAnotherHistoryRemovesNoRecord() {
+        log.append("other@1");
+        store(List.of(new Order(0, 5, 1, log.clock().millis())));
+        log.erase("k");
+
+        log.live(DAY.multipliedBy(2));
+
+        assertThat(states()).isEmpty();
+        assertThat(log.existingOffsets()).containsExactly(0L);
+    }
+
+    @Test
+    void newOrderReplacesOneFromAnotherHistoryAtItsOffset() {
+        log.append("k=v@1");
+        store(List.of(new Order(1, 5, 2, log.clock().millis())));
+
+        log.erase("k");
+
+        assertThat(states()).containsExactly(State.WAITING);
+    }
+
+    @Test
+    void orderNamesOnlyASingleRecordWithoutAProducerAtItsOffsetAndTime() {
+        NewRecord tombstone = new NewRecord(5, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of());
+        Bytes one = BatchWriter.plain(List.of(tombstone), Optional.empty());
+        Bytes two = BatchWriter.plain(List.of(tombstone, tombstone), Optional.empty());
+        Bytes ofAProducer =
+                BatchWriter.plain(List.of(tombstone), Optional.of(new ProducerIdAndSequence(7, (short) 0, 0)));
+        Order order = new Order(3, 5, 0, 5);
+
+        assertThat(order.names(StoredBatch.at(3, one))).isTrue();
+        assertThat(List.of(StoredBatch.at(2, two), StoredBatch.at(3, two), StoredBatch.at(3, ofAProducer)))
+                .noneMatch(order::names);
+    }
+
+    @Test
+    void lateRunNeitherLowersTheProgressOfAnOrderNorChangesItsOutcome() {
+        Order atItsTombstone = new Order(3, 5, 3, 5);
+        Order erased = atItsTombstone.cleanBelow(4, 6);
+        Order failed = atItsTombstone.failed(6);
+
+        assertThat(List.of(atItsTombstone, erased, failed))
+                .map(Order::state)
+                .containsExactly(State.RUNNING, State.ERASED, State.FAILED);
+        assertThat(atItsTombstone.cleanBelow(2, 7)).isEqualTo(atItsTombstone);
+        assertThat(erased.failed(7)).isEqualTo(erased);
+        assertThat(failed.cleanBelow(4, 7)).isEqualTo(failed);
+    }
+
+    @Test
+    void orderWaitsUntilItsTombstoneIsInASegment() {
+        log.append("k=v@1");
+        log.merge();
+        log.erase("k");
+
+        log.run(Set.of(ERASE));
+
+        assertThat(states()).containsExactly(State.WAITING);
+    }
+
+    @Test
+    void orderAtTheLogStartRemovesItsTombstone() {
+        log.append("k=v@1");
+        log.deleteBefore(log.erase("k"));
+
+        log.live(DAY.multipliedBy(2));
+
+        assertThat(log.existingOffsets()).isEmpty();
+    }
+
+    @Test
+    void tombstonesInTwoSegmentsThatExpireTogetherBothGo() {
+        log.append("k=v@1", "other=v@1", "stays=v@1");
+        for (String key : List.of("k", "other")) {
+            log.erase(key);
+            log.run(Set.of(SEAL, MERGE));
+        }
+        log.run(Set.of(ERASE));
+        assertThat(log.segments()).hasSize(2);
+        log.passes(DAY.multipliedBy(2));
+
+        log.run(Set.of(ERASE));
+
+        assertThat(log.existingOffsets()).containsExactly(2L);
+    }
+
+    /** The sweep stops a swap in this way. The first write stores the item, and the last one removes the tombstone. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void swapThatIsRefusedIsRepeatedBeforeTheOrderGoesOn(int write) {
+        log.configure("delete.retention.ms", "0");
+        log.append("k=v@1", "stays=v@1");
+        log.erase("k");
+        log.run(Set.of(SEAL, MERGE));
+        AtomicInteger writes = new AtomicInteger();
+        FaultInjector calls = new FaultInjector().beforeEach((call, number) -> {
+            if (call.isWrite() && call.key().endsWith(" C") && writes.incrementAndGet() == write) {
+                SwapItem.read(log.items(), log.partition).write(log.items(), log.partition, new Random(9));
+            }
+        });
+
+        assertThat(log.run(calls, ERASE).skipped()).hasSize(1);
+        log.live(Duration.ofHours(2));
+
+        assertThat(log.existingOffsets()).containsExactly(1L);
+        assertThat(states()).isEmpty();
+    }
+
     @Test
     void orderBelowTheLogStartEnds() {
         log.append("k=v@1");
@@ -387,6 +525,38 @@ final class EraseKeysStepTest {
 
         assertThat(order(StoreInterceptor.NONE)).asString().contains("2000 unfinished erasures");
         assertThat(log.offsets().high()).isOne();
+    }
+
+    @Test
+    void orderFailsIfOthersReachTheLimitAfterItsCheck() {
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(
+                        StoreCall::isHeadUpdate,
+                        () -> store(LongStream.range(0, ErasureOrders.MAX_ORDERS)
+                                .mapToObj(i -> new Order(100 + i, 1, 0, 1))
+                                .toList()));
+
+        assertThat(order(calls)).asString().contains("2000 unfinished erasures");
+    }
+
+    /** Maintenance looks for orders only if the head announces them. */
+    @Test
+    void orderFailsIfTheHeadDoesNotTakeItsAnnouncement() {
+        ItemStore refusing = new ForwardingItemStore(log.items()) {
+            @Override
+            public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
+                return update.equals(log.head(log.partition).raiseErased(1))
+                        ? new ConditionalWriteResult.ConditionFailed<>(get(key))
+                        : super.update(key, update);
+            }
+        };
+
+        assertThat(new Tidemark(log.objects(), refusing, log.environment())
+                        .erasures()
+                        .erase(ORDERS, Bytes.utf8("k"), RequestDeadline.NONE))
+                .asString()
+                .contains("Send the request again");
+        assertThat(states()).isEmpty();
     }
 
     @Test

@@ -98,6 +98,22 @@ final class RestoredTableTest {
         assertThat(log.swept().objectsDeleted()).isEqualTo(4);
     }
 
+    /** Both segments have the offset 0 in their names, but only the first has the deleted record. */
+    @Test
+    void segmentFromBeforeATrimInsideABatchGetsItsDayAndTheTrimmedOneIsKept() {
+        log.append("a=v@1", "b=v@1");
+        log.merge();
+        String whole = log.segments().get(0).objectKey(log.partition);
+        log.deleteBefore(1);
+        log.live(Duration.ofHours(26));
+        String trimmed = log.segments().get(0).objectKey(log.partition);
+
+        join();
+        log.live(DAY.multipliedBy(3));
+
+        assertThat(log.keys(LogSegment.KEY_PREFIX)).contains(trimmed).doesNotContain(whole);
+    }
+
     @Test
     void keptSegmentGetsItsDayWhenItsRecordsAreDeleted() {
         join();

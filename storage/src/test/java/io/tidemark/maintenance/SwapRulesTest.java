@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Exhaustive;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OrphanSweepCursor;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SwapItem;
@@ -24,6 +26,7 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.StoredPlaces;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.SilencedLogger;
 import java.time.Duration;
@@ -208,6 +211,32 @@ final class SwapRulesTest {
     }
 
     @Test
+    void mergeThatWakesUpAfterAJoinStoresNoSegment() {
+        settled("delete");
+        LogSegment old = log.segments().get(2);
+        join();
+
+        assertThat(new MergeCommit(log.items(), log.partition).storeAfterReservation(old, new Random(1)))
+                .isEmpty();
+
+        assertThat(begins()).containsExactly(0L);
+    }
+
+    /** The caller commits what it gets back, and a reservation has no records. */
+    @Test
+    void mergeWhoseReservationWasReplacedGetsNoSegment() {
+        LogSegment written = new LogSegment(0, 2, openSwapper().newObjectId(), 0, 0, List.of());
+        Item other = LogSegment.reservation(0, openSwapper().newObjectId()).encode();
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(
+                        call -> call.isFor(PartitionHead.key(log.partition)),
+                        () -> log.items().put(LogSegment.key(log.partition, 0), other, List.of()));
+
+        assertThat(new MergeCommit(log.items(calls), log.partition).storeAfterReservation(written, new Random(1)))
+                .isEmpty();
+    }
+
+    @Test
     void segmentThatAnEarlierReleaseStoresLateIsRemoved() {
         settled("delete");
         LogSegment old = log.segments().get(2);
@@ -235,6 +264,58 @@ final class SwapRulesTest {
         join();
         assertThat(begins()).containsExactly(3L);
         assertSound("joined again");
+    }
+
+    @Test
+    void swapWhoseFirstSegmentHasAnotherObjectKeepsTheOthers() {
+        settled("delete");
+        List<LogSegment> old = log.segments();
+        SegmentSwapper swapper = openSwapper();
+        LogSegment joined = swapper.copy(old, 0);
+        log.items()
+                .put(
+                        LogSegment.key(log.partition, 0),
+                        swapper.copy(old.subList(0, 1), 0).encode(),
+                        List.of());
+
+        assertThat(swapper.swap(old, joined, swapper.state())).isFalse();
+
+        assertThat(log.existingOffsets()).hasSize(15);
+    }
+
+    private SegmentSwapper openSwapper() {
+        return SegmentSwapper.open(log.items(), log.objects(), log.environment(), log.partition);
+    }
+
+    /** Without the item, a pass would write the items of segments directly, and no join would notice that. */
+    @Test
+    void passEndsIfAnotherRunStoresTheItemOfSwapsFirst() {
+        log.append("k=old@1", "k=new@2");
+        log.merge();
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(COMMIT, () -> assertThat(openSwapper().prepare()).isTrue());
+
+        assertThat(log.run(calls, MaintenanceStepName.COMPACT).skipped()).hasSize(1);
+
+        assertThat(calls.calls()).isNotEmpty().noneMatch(PUT_SEGMENT);
+    }
+
+    /** A restored table can have such a swap. */
+    @Test
+    void committedSwapWhoseObjectIsGoneReplacesNoSegment() {
+        settled("delete");
+        log.run(new FaultInjector().fail(PUT_SEGMENT), JOIN);
+        log.objects()
+                .delete(List.of(SwapItem.read(log.items(), log.partition)
+                        .swap()
+                        .orElseThrow()
+                        .result()
+                        .objectKey(log.partition)));
+
+        openSwapper();
+
+        assertThat(begins()).hasSize(5);
+        assertThat(log.existingOffsets()).hasSize(15);
     }
 
     @Test

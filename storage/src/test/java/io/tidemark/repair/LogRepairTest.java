@@ -461,11 +461,7 @@ final class LogRepairTest {
                             new AbortedTransaction(9, 7, 3, 0).encode(),
                             List.of());
         }
-        Bytes batch = BatchWriter.write(
-                List.of(record(1, 1)),
-                CompressionCodec.UNCOMPRESSED,
-                Optional.of(new ProducerIdAndSequence(7, (short) 0, 0)),
-                true);
+        Bytes batch = batchOfEpoch(0);
 
         planner.add(StoredBatch.at(0, batch));
         planner.addGap(1, 2);
@@ -478,16 +474,52 @@ final class LogRepairTest {
                 .isEqualTo(TransactionResult.COMMIT);
     }
 
+    /** Returns the markers for a log with batches of producer 7 at the offsets 0 and 3, and a gap between them. */
+    private Map<Long, TransactionMarker> markersForAGap(PartitionHead head, int nextEpoch) {
+        MarkerPlanner planner = new MarkerPlanner(live.env.items(), live.partition, head);
+        planner.add(StoredBatch.at(0, batchOfEpoch(0)));
+        planner.addGap(1, 2);
+        planner.add(StoredBatch.at(3, batchOfEpoch(nextEpoch)));
+        return planner.finish();
+    }
+
+    private static Bytes batchOfEpoch(int epoch) {
+        return BatchWriter.write(
+                List.of(record(1, 1)),
+                CompressionCodec.UNCOMPRESSED,
+                Optional.of(new ProducerIdAndSequence(7, (short) epoch, 0)),
+                true);
+    }
+
+    @Test
+    void transactionThatGoesOnBehindAGapGetsNoMarkerThere() {
+        ProducerAndTransactionNumber open = TransactionWritingProcess.numbered(new ProducerEpoch(7, (short) 0));
+        assertThat(markersForAGap(live.head(), 0)).as("committed later").isEmpty();
+        assertThat(markersForAGap(withOpenTransaction(open, 0), 0)).as("open").isEmpty();
+
+        live.env
+                .items()
+                .put(AbortedTransaction.key(live.partition, 9), new AbortedTransaction(9, 7, 0, 0).encode(), List.of());
+
+        assertThat(markersForAGap(live.head(), 0)).as("aborted later").isEmpty();
+    }
+
+    @Test
+    void commitBeforeANewEpochLeavesItsOffsetToAnAbortThatOnlyTheHeadKnows() {
+        ProducerAndTransactionNumber other = TransactionWritingProcess.numbered(new ProducerEpoch(8, (short) 0));
+
+        assertThat(markersForAGap(with(new OpenTransactions(Map.of(other, 0L), Map.of(other, 1L))), 1))
+                .containsOnlyKeys(2L);
+    }
+
     private PartitionHead withOpenTransaction(ProducerAndTransactionNumber transaction, long firstOffset) {
+        return with(new OpenTransactions(Map.of(transaction, firstOffset), Map.of()));
+    }
+
+    private PartitionHead with(OpenTransactions transactions) {
         PartitionHead head = live.head();
         return new PartitionHead(
-                head.offsets(),
-                head.tail(),
-                head.timeIndex(),
-                head.fencing(),
-                0,
-                Map.of(),
-                new OpenTransactions(Map.of(transaction, firstOffset), Map.of()));
+                head.offsets(), head.tail(), head.timeIndex(), head.fencing(), 0, Map.of(), transactions);
     }
 
     @Test

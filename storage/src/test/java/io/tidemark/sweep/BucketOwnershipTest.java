@@ -1,6 +1,7 @@
 package io.tidemark.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
 import io.tidemark.audit.AuditScope;
@@ -252,6 +253,45 @@ final class BucketOwnershipTest {
         assertRefused(open(empty("typo")), "the table live");
     }
 
+    /** The table refers to objects, but in its own bucket. Its sweep would delete all objects of this one. */
+    @ParameterizedTest
+    @CsvSource({"tail, data/", "page, data/", "segment, data/", "tail, segments/"})
+    void tableWhoseObjectsAreElsewhereTakesNoUnmarkedBucket(String reference, String folder) {
+        SweepEnvironment elsewhere = new SweepEnvironment(2);
+        Topic own = elsewhere.create("orders", 1);
+        IntStream.range(0, reference.equals("page") ? 16 : 1).forEach(i -> elsewhere.append(own, 0, LARGE));
+        if (reference.equals("segment")) {
+            elsewhere.mergeAll();
+        }
+        assertThat(folder.equals("data/") ? env.garbage(DAY) : env.segmentGarbage(topic.partition(0), DAY))
+                .startsWith(folder);
+
+        assertRefused(open(named("typo", elsewhere.items())), "an unknown table");
+    }
+
+    @Test
+    void objectOfAnotherLogIsFoundBehindAWholePageOfOtherFiles() {
+        IntStream.range(0, ObjectStore.MAX_LISTED).forEach(i -> bucket.putIfAbsent("data/-" + i, Bytes.utf8("x")));
+        BucketOwnership ownership = new BucketOwnership(bucket, empty("typo"));
+        assertThat(ownership.isAnotherLogs()).isFalse();
+
+        env.garbage(DAY);
+
+        assertThat(ownership.isAnotherLogs()).isTrue();
+    }
+
+    @Test
+    void adoptionFailsIfAnotherTableTakesItsMarkFirst() {
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(
+                        call -> call.kind() == StoreCall.CallType.PUT_OBJECT,
+                        () -> new BucketOwnership(bucket, restored()).adopt(env.environment()));
+
+        assertThatThrownBy(() ->
+                        new BucketOwnership(new InterceptedObjectStore(bucket, calls), live).adopt(env.environment()))
+                .hasMessageContaining("belongs to the table restored");
+    }
+
     @Test
     void cursorOfThisReleaseOrOfAMigrationTakesNoUnmarkedBucket() {
         env.append(topic, 0, LARGE);
@@ -311,6 +351,24 @@ final class BucketOwnershipTest {
 
         assertThat(openLive(calls).maintain(DUE).failed()).hasSize(1);
 
+        assertThat(env.exists(noted)).isTrue();
+    }
+
+    /** A copy into this table does that, and then brings objects that no item refers to yet. */
+    @Test
+    void sweepDeletesNothingAfterItsOwnTableHasAdoptedTheBucketAgain() {
+        writeAndMaintain(1);
+        String noted = env.garbage(DAY);
+        writeAndMaintain(1);
+        env.passes(DAY);
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(
+                        call -> call.key().startsWith("O "),
+                        () -> new BucketOwnership(bucket, live).adopt(env.environment()));
+
+        openLive(calls).maintain(DUE);
+
+        assertThat(calls.triggered()).isTrue();
         assertThat(env.exists(noted)).isTrue();
     }
 

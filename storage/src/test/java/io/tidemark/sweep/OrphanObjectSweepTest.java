@@ -8,12 +8,15 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SweepItem;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.StoredObject;
 import io.tidemark.topic.Topic;
 import java.time.Duration;
 import java.time.Instant;
@@ -229,6 +232,55 @@ final class OrphanObjectSweepTest {
         assertThat(swept.cursor().isAtBeginning()).isTrue();
         assertThat(env.readAll(topic, 0)).isEqualTo(1);
         assertThat(env.swept().objectsDeleted()).isEqualTo(1);
+    }
+
+    /** The scan reads 64 partitions at once, and asks for the time before each group. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void sweepDeletesNothingIfTimeRunsOutBetweenTwoGroupsOfPartitions(int question) {
+        Topic topic = env.create("orders", 130);
+        env.append(topic, 129, 5);
+        env.passes(DAY);
+        int[] asked = {0};
+
+        OrphanSweepResult swept =
+                env.sweep().run(env.now(), false, () -> ++asked[0] == question).orElseThrow();
+
+        assertThat(swept.partitionsRead()).isEqualTo(64L * (question - 2));
+        assertThat(swept.objectsListed()).isZero();
+        assertThat(env.readAll(topic, 129)).isOne();
+    }
+
+    @Test
+    void objectOutsideTheRangeOfTheCollectedIdsIsNoOrphan() {
+        String key = env.smallGarbage(DAY);
+        int prefix = Integer.parseInt(key.substring(5, 7), 16);
+        int other = (prefix + 1) % ObjectId.PREFIX_COUNT;
+        List<StoredObject> page = env.objects().list("data/", "", 10);
+        OrphanDeleter deleter = new OrphanDeleter(
+                env.objects(),
+                env.items(),
+                env.environment(),
+                new OrphanDeleter.Rules(HOUR, HOUR, Optional.empty()),
+                env.now());
+
+        assertThat(deleter.sweep("", key, page, new ReferencedObjectIds(10, other, other + 1)))
+                .isEmpty();
+        assertThat(deleter.sweep("", key, page, new ReferencedObjectIds(10, prefix, prefix + 1)))
+                .hasSize(1);
+    }
+
+    /** Releases before 0.8.0 would delete the object of a swap, and only this cursor stops their sweep. */
+    @Test
+    void cursorStaysInLayout5AlsoIfAProcessHasAnOlderLayoutInItsCache() {
+        env.create("orders", 1);
+        env.swept();
+        assertThat(SweepItem.read(env.items()).orElseThrow().isForSwaps()).isTrue();
+
+        env.items().put(StoreLayout.key(), StoreLayout.encode(4), List.of());
+        env.swept();
+
+        assertThat(SweepItem.read(env.items()).orElseThrow().isForSwaps()).isTrue();
     }
 
     @Test
