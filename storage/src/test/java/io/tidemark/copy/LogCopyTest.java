@@ -275,6 +275,17 @@ final class LogCopyTest {
     }
 
     @Test
+    void itemThatTheSourceHasDeletedSinceAStoppedRunLeavesTheTarget() {
+        source.items().put(REVOKED, REVOKED_ITEM, List.of());
+        stopAt(call -> target.items().get(REVOKED).isPresent());
+        source.items().delete(REVOKED, List.of());
+
+        copy(StoreInterceptor.NONE);
+
+        assertCopied();
+    }
+
+    @Test
     void frozenRunStopsWhenAnotherHasFinished() {
         fill();
         FaultInjector frozen = new FaultInjector()

@@ -12,6 +12,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.SwapItem;
@@ -418,6 +419,25 @@ final class EraseKeysStepTest {
 
         assertThat(log.existingOffsets()).containsExactly(1L);
         assertThat(states()).isEmpty();
+    }
+
+    /** The key files have the hash of the key until they are built again. */
+    @Test
+    void orderDoesNotEndIfAnotherRunWritesTheListOfKeyFilesFirst() {
+        log.append("k=v@1", "stays=v@1");
+        log.erase("k");
+        log.live(Duration.ofHours(2));
+        log.passes(DAY);
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(call -> call.isWrite() && call.key().endsWith(" K"), () -> {
+                    KeyFileList list = KeyFileList.read(log.items(), log.partition);
+                    new KeyFileList(list.topic(), list.merged(), List.of(), list.stored())
+                            .write(log.items(), log.partition);
+                });
+
+        assertThat(log.run(calls, ERASE).skipped()).hasSize(1);
+
+        assertThat(states()).containsExactly(State.ERASED);
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -155,24 +156,19 @@ final class RepairRulesTest {
         assertRefused(live, ALONE, UnfinishedCopy.MESSAGE);
     }
 
-    /** No checksum covers the base offset, which is the first eight bytes of a batch. */
+    /** No checksum covers the base offset, which is the first eight bytes of a batch. Here it moves into a gap. */
     @Test
     void blockWithAnotherBaseOffsetIsDamaged() {
-        IntStream.range(0, 2).forEach(i -> live.append(LogSegment.BLOCK_SIZE_BYTES, "k"));
-        live.append(10, "a", "b");
-        live.append(10, "c");
+        live.setPolicy("compact");
+        Stream.of("a", "b", "b").forEach(key -> live.append(10, key));
         live.merge();
-        live.env.damageObject(
-                keyAt(2),
-                (int) live.rangeAt(2)
-                                .flatMap(BatchByteRange::inObject)
-                                .orElseThrow()
-                                .position()
-                        + 7);
+        live.run(StoreInterceptor.NONE, MaintenanceStepName.COMPACT);
+        live.append(10, "c");
+        live.env.damageObject(keyAt(0), 7);
 
         live.repair(ALONE);
 
-        assertRepaired(0L, 1L);
+        assertRepaired(3L);
     }
 
     @Test
@@ -243,6 +239,20 @@ final class RepairRulesTest {
 
         assertThat(calls.triggered()).isTrue();
         assertRepaired(0L, 2L);
+    }
+
+    @Test
+    void lostSegmentOfAStoppedMergeBelowTheLogStartIsCommittedAsItIs() {
+        append(1);
+        LogSegment ahead = stopMerge();
+        live.env.objects().delete(List.of(ahead.objectKey(live.partition)));
+        append(3);
+        live.deleteBefore(1);
+        live.lose(2);
+
+        live.repair(ALONE);
+
+        assertRepaired(1L, 3L);
     }
 
     @Test
@@ -317,5 +327,23 @@ final class RepairRulesTest {
         assertThat(live.repair(ALONE).get(0).steps().markers()).containsOnlyKeys(3L);
 
         assertRepaired(0L, 2L);
+    }
+
+    @Test
+    void lostMarkerTakesNoGapAtTheEndOfASoundSegment() {
+        live.setPolicy("compact");
+        live.appendIn(PRODUCER, 10, "k1");
+        live.append(10, "k2");
+        live.merge();
+        live.end(PRODUCER, true);
+        live.merge();
+        live.append(10, "k2");
+        live.merge();
+        live.run(StoreInterceptor.NONE, MaintenanceStepName.COMPACT);
+        live.lose(2);
+
+        assertThat(live.repair(ALONE).get(0).steps().markers()).containsOnlyKeys(2L);
+
+        assertRepaired(0L, 3L);
     }
 }
