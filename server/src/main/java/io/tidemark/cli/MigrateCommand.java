@@ -2,16 +2,13 @@ package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.cli.storage.StorageOptions;
-import io.tidemark.layout.TopicItem;
 import io.tidemark.migration.Migration;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
-import io.tidemark.store.ItemIterator;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.ThrottlingRetry;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,13 +58,11 @@ final class MigrateCommand implements Callable<Integer> {
                 ? ItemAndObjectStores.openReadOnly(location, environment)
                 : ItemAndObjectStores.openForMigration(location, environment)) {
             stores.copyOfItemFiles().ifPresent(copy -> out.println("Copied the item files to " + copy + "."));
-            if (ThrottlingRetry.patiently(
-                            environment, () -> ItemIterator.first(stores.items(), TopicItem.range(Optional.empty(), 1)))
-                    .isEmpty()) {
+            Migration migration = new Migration(stores.items(), environment);
+            if (!migration.hasTopics()) {
                 err.println("tidemark: warning: this log has no topics. Check the name of the table or directory.");
             }
-            Migration.Result result = new Migration(stores.items(), environment)
-                    .run(mode(location), new ProgressLines(environment.clock(), err));
+            Migration.Result result = migration.run(mode(location), new ProgressLines(environment.clock(), err));
             result.damaged().forEach(problem -> err.println("tidemark: " + problem));
             out.println(summary(result));
             return result.damaged().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;

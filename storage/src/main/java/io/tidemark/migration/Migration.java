@@ -6,6 +6,7 @@ import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SweepItem;
+import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ConditionalWriteResult;
@@ -116,6 +117,12 @@ public final class Migration {
             }
         }
         return named;
+    }
+
+    /** Returns whether the store has a topic, of any layout. */
+    public boolean hasTopics() {
+        return retry(() -> ItemIterator.first(items, TopicItem.range(Optional.empty(), 1)))
+                .isPresent();
     }
 
     /**
