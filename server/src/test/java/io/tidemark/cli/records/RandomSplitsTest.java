@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares reads and histograms in splits of random sizes with a scan of random logs, and with the chain of pages. */
@@ -87,12 +88,17 @@ class RandomSplitsTest {
 
         /** Returns the records of the query in the order that the manual gives. */
         List<Row> scan() {
-            Collection<ArrayDeque<Row>> partitions = log.scan(isolation).stream()
+            return inOrder(log.scan(isolation).stream()
                     .filter(row -> row.record().value().orElseThrow().utf8().contains(text))
                     .map(row -> new Row(
                             row.partition(), row.record().offset(), row.record().timestampMs()))
-                    .filter(row -> row.timestampMs() >= fromMs && row.timestampMs() < toMs)
-                    .collect(Collectors.groupingBy(Row::partition, Collectors.toCollection(ArrayDeque::new)))
+                    .filter(row -> row.timestampMs() >= fromMs && row.timestampMs() < toMs));
+        }
+
+        /** Mixes the partitions as the manual says. The offsets of each partition must rise. */
+        List<Row> inOrder(Stream<Row> all) {
+            Collection<ArrayDeque<Row>> partitions = all.collect(
+                            Collectors.groupingBy(Row::partition, Collectors.toCollection(ArrayDeque::new)))
                     .values();
             boolean isBackward = order == Kind.NEWEST;
             Comparator<Row> first = Comparator.<Row>comparingLong(
@@ -200,7 +206,14 @@ class RandomSplitsTest {
 
             Outcome chain = trial.api.chain(target, first, Long.MAX_VALUE);
             assertThat(merged.lost).isEqualTo(chain.lost);
-            assertEqual(rows(merged), rows(chain), target);
+            List<Row> expected = new ArrayList<>(rows(chain));
+            if (order == Kind.TIME && trial.timestamps != Timestamps.SORTED) {
+                // A token keeps the time of a deleted record, so the chain's mix changes with the size of its pages.
+                expected.subList(first.records().size(), expected.size()).clear();
+                expected.addAll(
+                        trial.inOrder(rows(chain).stream().skip(first.records().size())));
+            }
+            assertEqual(rows(merged), expected, target);
             losses.addAndGet(merged.lost.size());
         });
         assertThat(losses).hasPositiveValue();
