@@ -82,6 +82,8 @@ class RowExpiryTest {
     @Exhaustive
     void unorderedRowsGoNeitherEarlyNorMoreThanATenthLate() {
         Random random = new Random(SeededTestRunner.firstSeed(1));
+        // The first random rows can all be too old, and a table without rows would prove nothing.
+        append(hoursAgo(0));
         for (int i = 0; i < (Boolean.getBoolean("tidemark.thorough") ? 600 : 24); i++) {
             long from = hoursAgo(random.nextInt(150));
             append(random.longs(20, from, from + (random.nextBoolean() ? 8 : 200) * HOUR_MS)
