@@ -26,6 +26,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -43,6 +44,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -415,6 +417,35 @@ final class BadInputIT {
         try (RawClient client = client()) {
             assertThat(client.call(RawClient.request(describe)).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
             assertThat(client.call(RawClient.request(create)).errorCounts()).containsOnlyKeys(Errors.INVALID_CONFIG);
+        }
+    }
+
+    @Test
+    void changeOfAConfigWithTheLongestNameAndNoValueIsAnInvalidRequest() throws IOException {
+        String name = "x".repeat(Short.MAX_VALUE);
+        var changed = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName("any");
+        changed.configs()
+                .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(name)
+                        .setValue(null));
+        var change = new IncrementalAlterConfigsRequestData();
+        change.resources().add(changed);
+        var replaced = new AlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName("any");
+        replaced.configs()
+                .add(new AlterConfigsRequestData.AlterableConfig().setName(name).setValue(null));
+        var replace = new AlterConfigsRequestData();
+        replace.resources().add(replaced);
+        try (RawClient client = client()) {
+            List<Errors> errors = new ArrayList<>();
+            for (ApiMessage request : List.of(change, replace)) {
+                errors.addAll(
+                        client.call(RawClient.request(request)).errorCounts().keySet());
+            }
+            assertThat(errors).containsExactly(Errors.INVALID_REQUEST, Errors.INVALID_REQUEST);
         }
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.ErrorTexts;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
@@ -166,6 +167,6 @@ public final class AlterConfigsApi {
     }
 
     private static ApiError invalid(String message) {
-        return new ApiError(Errors.INVALID_REQUEST, message);
+        return new ApiError(Errors.INVALID_REQUEST, ErrorTexts.shortened(message));
     }
 }
