@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** Reads a record as {@code tidemark read} and the HTTP API write it, with its key, headers and timestamp. */
 final class ExportedRecord {
@@ -35,6 +36,7 @@ final class ExportedRecord {
     static InputRecord read(long line, String json, Map<RecordPart, SchemaStep.Decoded> decoded) throws IOException {
         long timestampMs = -1;
         OptionalInt partition = OptionalInt.empty();
+        OptionalLong offset = OptionalLong.empty();
         Optional<Bytes> key = Optional.empty();
         Optional<Bytes> value = Optional.empty();
         List<RecordHeader> headers = new ArrayList<>();
@@ -45,6 +47,7 @@ final class ExportedRecord {
                 switch (parser.currentName()) {
                     case "timestamp" -> timestampMs = parser.getLongValue();
                     case "partition_id" -> partition = partition(parser);
+                    case "offset" -> offset = offset(parser);
                     case "key" -> key = payload(json, parser);
                     case "value" -> value = payload(json, parser);
                     case "decoded_key" -> decoded(json, parser).ifPresent(part -> decoded.put(RecordPart.KEY, part));
@@ -65,7 +68,7 @@ final class ExportedRecord {
         } catch (IllegalArgumentException e) {
             throw new BadRow(line, "a header, or data of the type BINARY, is not valid base64.");
         }
-        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true, partition);
+        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true, partition, offset);
     }
 
     /** Only --keep-partitions needs this field, so another value makes no bad row. */
@@ -73,6 +76,12 @@ final class ExportedRecord {
         boolean isInt = parser.skipChildren().hasToken(JsonToken.VALUE_NUMBER_INT)
                 && parser.getNumberType() == JsonParser.NumberType.INT;
         return isInt && parser.getIntValue() >= 0 ? OptionalInt.of(parser.getIntValue()) : OptionalInt.empty();
+    }
+
+    private static OptionalLong offset(JsonParser parser) throws IOException {
+        boolean isLong = parser.skipChildren().hasToken(JsonToken.VALUE_NUMBER_INT)
+                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
+        return isLong ? OptionalLong.of(parser.getLongValue()) : OptionalLong.empty();
     }
 
     private static Optional<Bytes> payload(String json, JsonParser parser) throws IOException {

@@ -4,19 +4,22 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * A record of a file, and the line on which it begins.
  *
  * @param hasOwnTime false if the timestamp is the time of the load, and so differs in each pass
  * @param exportedPartition where the record was, if the file is an export of {@code tidemark read}
+ * @param exportedOffset its offset in that partition
  */
-public record InputRecord(long line, NewRecord record, boolean hasOwnTime, OptionalInt exportedPartition) {
+public record InputRecord(
+        long line, NewRecord record, boolean hasOwnTime, OptionalInt exportedPartition, OptionalLong exportedOffset) {
     /** What a record or header needs in memory, besides its content. It needs less in a batch. */
     private static final int OBJECT_BYTES = 150;
 
     public InputRecord(long line, NewRecord record, boolean hasOwnTime) {
-        this(line, record, hasOwnTime, OptionalInt.empty());
+        this(line, record, hasOwnTime, OptionalInt.empty(), OptionalLong.empty());
     }
 
     public long memoryBytes() {
@@ -37,6 +40,6 @@ public record InputRecord(long line, NewRecord record, boolean hasOwnTime, Optio
     }
 
     InputRecord with(NewRecord other) {
-        return new InputRecord(line, other, hasOwnTime, exportedPartition);
+        return new InputRecord(line, other, hasOwnTime, exportedPartition, exportedOffset);
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.cli.load;
 
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.input.RecordHashes;
 import java.util.List;
@@ -24,9 +23,7 @@ final class DeletedRecords {
      */
     Optional<String> noteFor(RecordHashes file, LoadHistory history) {
         if (logStarts.isEmpty()) {
-            logStarts = api.list(ApiCall.topicPath(topic.name()) + "/partitions").stream()
-                    .map(partition -> partition.path("log_start_offset").asLong())
-                    .toList();
+            logStarts = topic.offsets(api, "log_start_offset");
         }
         Optional<Part.Producer> first = history.firstProducerOf(file);
         List<Long> loadStarts = first.map(Part.Producer::startOffsets).orElse(List.of());

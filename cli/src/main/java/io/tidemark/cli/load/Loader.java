@@ -293,9 +293,7 @@ final class Loader {
      * fences the epoch before it, so that one must have nothing left to write.
      */
     private Part.Producer nextProducer() {
-        List<Long> ends = api.list(ApiCall.topicPath(topic.name()) + "/partitions").stream()
-                .map(partition -> partition.path("high_watermark").asLong())
-                .toList();
+        List<Long> ends = topic.offsets(api, "high_watermark");
         Part.Producer next = ownProducer
                 .filter(producer -> isOwnProducerIdle && producer.epoch() < Short.MAX_VALUE - 1)
                 .map(producer -> new Part.Producer(
@@ -338,6 +336,7 @@ final class Loader {
      * @param records gives the records of the file to a sink; at least those of the part
      */
     long write(CheckedFile file, Part part, Consumer<CheckedFile.RecordSink> records) {
+        DoubledRecords doubled = new DoubledRecords(api, topic, part.producer().startOffsets());
         try (BatchSender sender = new BatchSender(api, topic, part.producer(), pace.clock())) {
             records.accept((number, record) -> part.share(number, record).ifPresent(share -> {
                 part.from()
@@ -345,6 +344,7 @@ final class Loader {
                         .ifPresent(from -> report.grown(
                                 file.source().path(), share.line(), from.last().growth()));
                 warnIfMoved(file, part.producer(), number, share);
+                doubled.check(share).ifPresent(text -> report.warn(file.source().path(), text));
                 sender.add(number, share);
             }));
             long written = sender.finish();

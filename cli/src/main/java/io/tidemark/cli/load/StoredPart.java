@@ -45,7 +45,7 @@ final class StoredPart {
     Optional<StoredBatch> next() {
         while (offset < end && !hasGap) {
             if (fetched.isEmpty()) {
-                fetch();
+                fetched = fetch(api, path, offset, FETCH_BYTES);
             }
             hasGap = fetched.isEmpty() || fetched.asByteBuffer().getLong() > offset;
             if (hasGap) {
@@ -63,8 +63,9 @@ final class StoredPart {
         return Optional.empty();
     }
 
-    private void fetch() {
-        fetched = Bytes.wrap(api.bytes(ApiCall.get(path + "/records?offset=" + offset + "&max_bytes=" + FETCH_BYTES)
+    /** Returns whole batches, and at least one if the partition has one from this offset on. */
+    static Bytes fetch(ApiClient api, String path, long offset, int maxBytes) {
+        return Bytes.wrap(api.bytes(ApiCall.get(path + "/records?offset=" + offset + "&max_bytes=" + maxBytes)
                 .withHeader("Accept", "application/octet-stream")));
     }
 }

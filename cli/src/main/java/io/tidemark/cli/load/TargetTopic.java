@@ -70,6 +70,13 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         }
     }
 
+    /** Returns one field of each partition, such as its high_watermark. */
+    List<Long> offsets(ApiClient api, String field) {
+        return api.list(ApiCall.topicPath(name) + "/partitions").stream()
+                .map(partition -> partition.path(field).asLong())
+                .toList();
+    }
+
     String partitionPath(int partition) {
         return ApiCall.topicPath(name) + "/partitions/" + partition;
     }

@@ -286,6 +286,37 @@ class LoadCommandIT {
     }
 
     @Test
+    void exportWarnsOnceIfItsTopicStillHasOneOfItsRecords() throws IOException {
+        load("source", lines(8), "--partitions=2");
+        Path saved = saved("source");
+        topics("trim source --before-offset=4 --partition=0");
+        topics("trim source --before-offset=3 --partition=1");
+
+        CommandResult doubled = load("source", saved, KEEP);
+
+        assertThat(doubled.status()).isZero();
+        assertThat(doubled.err())
+                .containsOnlyOnce("already has")
+                .contains("source already has the record of line", "at offset 3 of partition 1");
+        assertThat(load("source", saved, KEEP).err()).isEmpty();
+    }
+
+    @Test
+    void exportDoesNotWarnIfItsOffsetsAreTrimmedOrHaveOtherRecords() throws IOException {
+        load("emptied", lines(8), "--partitions=2");
+        load("unrelated", export(8, 2), "--partitions=2", KEEP);
+        Path saved = saved("emptied");
+        topics("trim emptied --before-offset=4 --partition=0");
+        topics("trim emptied --before-offset=4 --partition=1");
+
+        for (String topic : List.of("emptied", "unrelated")) {
+            CommandResult result = load(topic, saved, KEEP);
+            assertThat(result.out()).contains("Wrote 8 records");
+            assertThat(result.err()).isEmpty();
+        }
+    }
+
+    @Test
     void partitionsThatCannotBeKeptAreRefusedBeforeAnyChange() throws IOException {
         Path file = export(9, 3);
 
@@ -324,6 +355,12 @@ class LoadCommandIT {
                 IntStream.range(0, records)
                         .mapToObj(i -> line.replace('\'', '"').formatted(i % partitions, i % 5, i))
                         .toList());
+    }
+
+    private Path saved(String topic) throws IOException {
+        CommandResult read =
+                CommandResult.of("read", topic, "--url", SERVER.url().toString());
+        return Files.writeString(directory.resolve("saved.jsonl"), read.out());
     }
 
     private void assertKept(String topic, int records, int partitions) {
