@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures each row of the tables in docs/benchmarks.md in turns with its peer, and prints both tables. The single pairs
+# Measures each row of the tables in docs/reference/benchmarks.md in turns with its peer, and prints both tables. The single pairs
 # go to standard error. Needs a quiet machine, 20 GB of disk, the git history, kcat, openssl, npm, and Debian's
 # packages apache2-utils and python3-kafka.
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the second table of docs/benchmarks.md: a real server whose stores answer as slowly as we assume for AWS, in turns
+# Prints the second table of docs/reference/benchmarks.md: a real server whose stores answer as slowly as we assume for AWS, in turns
 # with the bare calls to these stores. The single pairs go to standard error. Needs a quiet machine, and no AWS account.
 #
 # usage: benchmarks/aws-latencies.sh [PAIRS]     default: 5. With NO_BUILD=1, it uses the last build.

@@ -361,7 +361,7 @@ paths:
       operationId: listGroupConfigs
       tags: [admin]
       summary: List all configs of a group
-      description: Every id has configs, also before its group exists. See `docs/group-configs.md`.
+      description: Every id has configs, also before its group exists. See `docs/reference/configs.md#group-configs`.
       responses:
         "200":
           description: the configs
@@ -3256,7 +3256,7 @@ components:
         | 42201, 42202, 42203, 42204, 42208 | invalid schema, version, level, mode, subject |
         | 42205 | the mode forbids it, or an imported id or version is taken |
         | 42206 | another version refers to it |
-        | 42209 | above a limit; see `docs/limits.md` |
+        | 42209 | above a limit; see `docs/reference/limits.md` |
         | 42210 | it has a rule set |
         | 50300 | the store has failed; try again |
       content:

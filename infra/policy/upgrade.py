@@ -10,7 +10,7 @@ import re
 import sys
 from pathlib import Path
 
-# docs/internals/older-releases.md names these resources under "Programs for 0.1.0".
+# docs/reference/upgrade-notes.md names these resources under "Programs for 0.1.0".
 DROPPED = re.compile(
     r"aws_cloudwatch_dashboard\.this\[0\]|aws_cloudwatch_metric_alarm\."
     r'(function\[.*|table_errors|table_throttles|duration\["(admin|fetch|transactions)"\])'

@@ -1,4 +1,4 @@
-"""Runs both workers of docs/internals/queue-rules.md on one queue, behind a gateway that fails two of three requests.
+"""Runs both workers of docs/reference/delivery.md on one queue, behind a gateway that fails two of three requests.
 
 usage: workers.py URL DIRECTORY     the directory has tsx and aws4fetch in its node_modules
 """

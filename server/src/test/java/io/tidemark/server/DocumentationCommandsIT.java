@@ -105,7 +105,7 @@ class DocumentationCommandsIT {
 
     @Test
     void commandsInTimeRangeGuidePrintTheDocumentedOutput() throws Exception {
-        assertSucceeds("docs/time-ranges.md");
+        assertSucceeds("docs/reference/reading.md");
     }
 
     @Test

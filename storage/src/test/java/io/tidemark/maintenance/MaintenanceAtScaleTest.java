@@ -30,12 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the table of helpers in docs/limits.md, with the real maintenance in simulated time. Each partition gets a third
+ * Checks the table of helpers in docs/reference/limits.md, with the real maintenance in simulated time. Each partition gets a third
  * of a MB a second. A tiny batch stands for 4 MB, and segments and windows shrink with it.
  */
 @Nightly
 final class MaintenanceAtScaleTest {
-    /** For a merge on Lambda; see docs/benchmarks.md. */
+    /** For a merge on Lambda; see docs/reference/benchmarks.md. */
     static final double CPU_MS_PER_MB = 45;
 
     /** Thirty of these are too large for the table. */
@@ -53,7 +53,7 @@ final class MaintenanceAtScaleTest {
     @ValueSource(ints = {10, 100, 1_000})
     void helpersOfTheManualKeepUp(int mbPerSecond) throws IOException, InterruptedException {
         Matcher row = Pattern.compile("\\| " + mbPerSecond + " MB/s . \\d+ . (\\d+) . (\\d+);")
-                .matcher(Files.readString(Path.of("../docs/limits.md")).replace(",", ""));
+                .matcher(Files.readString(Path.of("../docs/reference/limits.md")).replace(",", ""));
         assertThat(row.find()).isTrue();
 
         Result result = simulate(mbPerSecond, Integer.parseInt(row.group(1)));

@@ -21,14 +21,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Computes the table "Maintenance" of docs/limits.md from simulated waits, and checks that it promises no more. */
+/** Computes the table "Maintenance" of docs/reference/limits.md from simulated waits, and checks that it promises no more. */
 @Isolated
 @Nightly
 final class MaintenanceCapacityTest {
     private static final int PARTITIONS = PartitionMaintenanceRunner.GROUP_SIZE;
     private static final int APPENDS = 63 * SharedObjectEnvironment.PAGE;
 
-    /** A later write, lookup or fetch in docs/benchmarks.md takes about this for each call. */
+    /** A later write, lookup or fetch in docs/reference/benchmarks.md takes about this for each call. */
     private static final double CPU_SECONDS_PER_CALL = 0.003;
 
     private static final double SECONDS_FOR_PARTITIONS = 672;
@@ -38,7 +38,7 @@ final class MaintenanceCapacityTest {
         double visit = secondsOfRun(PARTITIONS, 1_000, 10, Duration.ofMinutes(20)) / PARTITIONS;
         double append = secondsOfRun(PARTITIONS, 1_000, APPENDS, Duration.ofDays(2)) / PARTITIONS / APPENDS;
         double megabyte = SimulatedFunctions.mergeMsPerMb(MaintenanceAtScaleTest.CPU_MS_PER_MB) / 1e3;
-        String manual = Files.readString(Path.of("../docs/limits.md")).replace(",", "");
+        String manual = Files.readString(Path.of("../docs/reference/limits.md")).replace(",", "");
 
         for (int minutes : List.of(1, 10, 15, 30, 60)) {
             // Runs that overlap share the work.

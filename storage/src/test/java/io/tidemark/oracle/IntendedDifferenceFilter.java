@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Removes intended differences from a broker's responses, so that tests can compare them with Tidemark's responses. The
- * differences are listed in docs/differences-from-kafka.md and docs/internals/protocol.md.
+ * differences are listed in docs/reference/kafka.md and docs/internals/protocol.md.
  */
 final class IntendedDifferenceFilter {
     private static final long MAX_TIMESTAMP = -3;

@@ -5,7 +5,7 @@
  * requests to the broker without Kafka's client library, because the library could change the responses.
  *
  * <p>The tag of a test, such as {@code D34}, is the number of its case in docs/internals/kafka-cases.md. If a test name ends with
- * {@code _differsFromKafka}, Tidemark differs from Kafka on purpose, and docs/differences-from-kafka.md gives the
+ * {@code _differsFromKafka}, Tidemark differs from Kafka on purpose, and docs/reference/kafka.md gives the
  * reason.
  *
  * <p>Size limits of multi-partition fetches are not compared; see {@code MultiPartitionFetcherTest}. Produce requests

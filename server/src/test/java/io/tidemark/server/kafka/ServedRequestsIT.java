@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.UnregisterBrokerResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the lists in {@code docs/internals/protocol.md} and {@code docs/topic-configs.md} true. */
+/** Keeps the lists in {@code docs/internals/protocol.md} and {@code docs/reference/configs.md} true. */
 final class ServedRequestsIT {
     private final TestServer server = new TestServer();
 
@@ -72,7 +72,7 @@ final class ServedRequestsIT {
     @Test
     void docsListEachTopicConfigWithItsDefaultAndEffect() throws IOException {
         for (boolean hasEffect : List.of(true, false)) {
-            String section = section("topic-configs.md", hasEffect ? "Configs" : "Configs without effect");
+            String section = section("reference/configs.md", hasEffect ? "Configs" : "Configs without effect");
             List<String> rows = Pattern.compile("(?m)^\\| `([a-z0-9.]+)` \\| (.*?) ?\\|")
                     .matcher(section)
                     .results()

@@ -30,7 +30,7 @@ public final class TlsFront implements AutoCloseable {
     private static final byte[] INVOKED =
             "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nnull".getBytes(StandardCharsets.UTF_8);
 
-    /** The latencies that docs/benchmarks.md assumes. Without them, requests side by side would share a connection. */
+    /** The latencies that docs/reference/benchmarks.md assumes. Without them, requests side by side would share a connection. */
     private static final int TABLE_MS = 6;
 
     private static final int OTHER_MS = 30;

@@ -3,7 +3,7 @@ package io.tidemark.client.split;
 import java.util.Locale;
 
 /**
- * Prints the modelled times of large reads for docs/benchmarks.md. The scheduler and the merge are real. The topic has no
+ * Prints the modelled times of large reads for docs/reference/benchmarks.md. The scheduler and the merge are real. The topic has no
  * data, and each request takes the time of the benchmark of functions.
  *
  * <p>Arguments: the milliseconds for a searched MB, and for an exported one.

@@ -38,7 +38,7 @@ abstract class ApacheKafkaTestRunner {
             "stops a broker and expects partitions without a leader; here every server can serve all partitions";
     private static final String TIERED_STORAGE = "moves data to a second storage tier, which Tidemark does not have";
 
-    // These are rows in docs/differences-from-kafka.md.
+    // These are rows in docs/reference/kafka.md.
     private static final String SHARED_LOCK =
             "expects a released record while others of its fetch are not acknowledged";
     private static final String KNOWN_START = "expects no start offset before the first record; a queue always has one";
