@@ -40,7 +40,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Tidemark. All modules and scripts take it from here. -->
-    <revision>0.10.0</revision>
+    <revision>0.11.0</revision>
     <!-- Each JVM loads and compiles the same classes again. That pays only for tests that are long, or that often wait. -->
     <test.forks>1</test.forks>
     <test.forks.server>2</test.forks.server>
