@@ -3,7 +3,11 @@ package io.tidemark.client.split;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
-/** The offsets of a partition that one request reads. If its page ends early, another split follows for the remainder. */
+/**
+ * The offsets of a partition that one request reads. If its page ends early, another split follows for the remainder.
+ *
+ * <p>Only this class changes the state of a split. The scheduler tells it what has happened, and the merge only looks at it.
+ */
 final class Split<R> {
     final int partition;
     final long from;
@@ -13,62 +17,132 @@ final class Split<R> {
     /** Empty for the uncut rest of a partition. */
     final Optional<String> token;
 
-    /** The stored bytes that the request reads. */
-    long bytes;
-
-    State state = State.WAITING;
-
-    /** What its request has reserved, or what its page needs. */
-    long memoryBytes;
-
-    /** Empty in a split that is done if others have taken its place, or if it has failed. */
-    Optional<SplitApi.Answer<R>> page = Optional.empty();
-
-    Optional<RuntimeException> failure = Optional.empty();
-    boolean isDamaged;
-
-    /** Whether a read that is done with this split has passed all offsets from {@link #from} to {@link #to}. */
-    boolean passesAll;
-
-    boolean isRemainder;
-
     /** False if a plan has made this split as small as it can be. */
-    boolean canBeCut = true;
+    final boolean canBeCut;
 
-    /** The time of the first record, if the page was given up for lack of memory. */
-    Optional<Long> firstRecordMs = Optional.empty();
+    final boolean isRemainder;
 
-    /** The following split of the partition. */
-    Optional<Split<R>> next = Optional.empty();
+    private State state;
+    private long bytes;
+    private long memoryBytes;
+    private Optional<SplitApi.Answer<R>> page = Optional.empty();
+    private Optional<RuntimeException> failure = Optional.empty();
+    private Optional<Long> firstRecordMs = Optional.empty();
+    private Optional<Split<R>> next = Optional.empty();
 
     enum State {
+        /** The rest of a partition. It waits for the next plan of the whole read. */
+        UNCUT,
+        /** It waits for its request. */
         WAITING,
+        /** Its request is on its way: for its page, or for a plan of smaller splits. */
         RUNNING,
-        DONE
+        /** Its page has met damage. It waits for a plan that cuts it down to the damaged range. */
+        SUSPECT,
+        /** The request for that plan is on its way. */
+        NARROWING,
+        /** It has its page. */
+        READ,
+        /** The splits that follow have taken all its offsets. */
+        REPLACED,
+        /** An earlier run has passed all its offsets. */
+        SEEN,
+        /** Its failure ends its partition. The other partitions go on. */
+        DAMAGED,
+        /** Its failure ends the read. */
+        FAILED
     }
 
-    Split(int partition, long from, long to, long timeMs, Optional<String> token, long bytes) {
+    private Split(
+            int partition,
+            long from,
+            long to,
+            long timeMs,
+            Optional<String> token,
+            long bytes,
+            boolean canBeCut,
+            boolean isRemainder) {
         this.partition = partition;
         this.from = from;
         this.to = to;
         this.timeMs = timeMs;
         this.token = token;
         this.bytes = bytes;
+        this.canBeCut = canBeCut;
+        this.isRemainder = isRemainder;
+        this.state = token.isPresent() ? State.WAITING : State.UNCUT;
     }
 
-    /** @param restToken the token for an entry that has none */
-    static <R> Split<R> of(JsonNode entry, Optional<String> restToken) {
-        return new Split<>(
+    /** Returns the rest that stands for all partitions, until the first plan names them. */
+    static <R> Split<R> ofAll(SplitRead read) {
+        long timeMs = read.isBackward() ? Long.MAX_VALUE : -1;
+        return new Split<>(-1, 0, 0, timeMs, Optional.empty(), 0, /* canBeCut= */ true, /* isRemainder= */ false);
+    }
+
+    /** @param restToken the token for an entry of a plan that has none */
+    static <R> Split<R> of(JsonNode entry, Optional<String> restToken, boolean canBeCut, SplitRead read) {
+        Split<R> split = new Split<>(
                 entry.path("partition_id").asInt(),
                 entry.path("from_offset").asLong(),
                 entry.path("to_offset").asLong(),
                 entry.path("time").asLong(),
                 Optional.ofNullable(entry.path("page_token").textValue()).or(() -> restToken),
-                entry.path("bytes").asLong());
+                entry.path("bytes").asLong(),
+                canBeCut,
+                /* isRemainder= */ false);
+        if (split.token.isPresent() && read.hasSeen(split.partition, split.lastOffset(read.isBackward()))) {
+            split.state = State.SEEN;
+        }
+        return split;
     }
 
-    boolean isUncut() {
-        return token.isEmpty() && state == State.WAITING;
+    State state() {
+        return state;
+    }
+
+    /** Returns whether the split needs a request that has not started. */
+    boolean isWaiting() {
+        return state == State.UNCUT || state == State.WAITING || state == State.SUSPECT;
+    }
+
+    /** Returns whether the split needs no further request. */
+    boolean hasEnded() {
+        return !isWaiting() && state != State.RUNNING && state != State.NARROWING;
+    }
+
+    /** Returns the stored bytes that the request reads. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns what its request has reserved, or what its page needs. */
+    long memoryBytes() {
+        return memoryBytes;
+    }
+
+    /** Is present in the state READ. */
+    Optional<SplitApi.Answer<R>> page() {
+        return page;
+    }
+
+    /** Is present in the states DAMAGED and FAILED. */
+    Optional<RuntimeException> failure() {
+        return failure;
+    }
+
+    /** Returns the time of the first record, if the page was given up for lack of memory. */
+    Optional<Long> firstRecordMs() {
+        return firstRecordMs;
+    }
+
+    /** Returns the following split of the partition. */
+    Optional<Split<R>> next() {
+        return next;
+    }
+
+    /** Returns whether its page has passed all offsets from {@link #from} to {@link #to}. */
+    boolean passesAll() {
+        return page.filter(answer -> answer.nextToken().isEmpty()).isPresent();
     }
 
     long firstOffset(boolean isBackward) {
@@ -86,17 +160,53 @@ final class Split<R> {
         return other;
     }
 
+    void startPage(long reservedBytes) {
+        state = State.RUNNING;
+        memoryBytes = reservedBytes;
+    }
+
+    void startPlan() {
+        state = state == State.SUSPECT ? State.NARROWING : State.RUNNING;
+    }
+
+    /** Waits for the same request again. */
+    void retry() {
+        state = state == State.NARROWING ? State.SUSPECT : State.WAITING;
+    }
+
+    void suspect() {
+        state = State.SUSPECT;
+    }
+
+    /** Keeps only the size of a page and the time of its first record, and waits for the page again. */
+    void giveUp(long pageBytes, long timeOfFirstMs) {
+        state = State.WAITING;
+        memoryBytes = pageBytes;
+        firstRecordMs = Optional.of(timeOfFirstMs);
+    }
+
+    /** Keeps a page that has read so many stored bytes. */
+    void keep(SplitApi.Answer<R> answer, long readBytes) {
+        if (answer.nextToken().isPresent()) {
+            followedBy(new Split<>(
+                    partition, from, to, timeMs, answer.nextToken(), bytes - readBytes, canBeCut, /* isRemainder= */ true));
+        }
+        state = State.READ;
+        page = Optional.of(answer);
+        bytes = readBytes;
+        memoryBytes = answer.sizeBytes();
+    }
+
     /** Leaves all its offsets to the splits that follow. */
     void giveWay() {
-        state = State.DONE;
-        isDamaged = false;
+        state = State.REPLACED;
         bytes = 0;
         memoryBytes = 0;
     }
 
     /** The later splits of the partition will never have their turn. */
-    void fail(RuntimeException reason) {
-        state = State.DONE;
+    void fail(RuntimeException reason, boolean isDamage) {
+        state = isDamage ? State.DAMAGED : State.FAILED;
         failure = Optional.of(reason);
         memoryBytes = 0;
         next = Optional.empty();

@@ -2,6 +2,7 @@ package io.tidemark.client.split;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Optional;
 
 /** Sends the requests of one read or histogram. Many threads call it at once. */
 public interface SplitApi<R> {
@@ -45,6 +46,10 @@ public interface SplitApi<R> {
         /** Returns about what the records count towards {@code max_bytes}, and what they need in the heap. */
         long sizeBytes() {
             return length * 4 / 3 + (long) RECORD_BYTES * records.size();
+        }
+
+        Optional<String> nextToken() {
+            return Optional.ofNullable(fields.path("next_page_token").textValue());
         }
     }
 

@@ -96,7 +96,7 @@ final class SplitMerge<R extends PlacedRecord> {
     /** Returns the split without which the merge cannot go on. */
     Optional<Split<R>> awaited() {
         return Optional.ofNullable(lanes.peek())
-                .filter(lane -> lane.first.state != Split.State.DONE && turnOf(lane) == lane.turn)
+                .filter(lane -> !lane.first.hasEnded() && turnOf(lane) == lane.turn)
                 .map(lane -> lane.first);
     }
 
@@ -132,11 +132,11 @@ final class SplitMerge<R extends PlacedRecord> {
         }
         provenBytes += lane.unprovenBytes;
         lane.unprovenBytes = 0;
-        if (split.state != Split.State.DONE) {
+        if (!split.hasEnded()) {
             return false;
         }
-        if (split.failure.isPresent()) {
-            return stopAt(split, split.failure.get());
+        if (split.failure().isPresent()) {
+            return stopAt(split, split.failure().get());
         }
         if (lane.isOpen && lane.taken < recordsOf(split).size()) {
             records.add(recordsOf(split).get(lane.taken++));
@@ -144,18 +144,18 @@ final class SplitMerge<R extends PlacedRecord> {
         }
         // Deleted offsets are the lowest ones. So a read backwards comes to them after the records of a page.
         boolean reportsLoss = lane.isOpen == read.isBackward()
-                && split.page.filter(page -> page.fields().has("lost")).isPresent();
+                && split.page().filter(page -> page.fields().has("lost")).isPresent();
         if (reportsLoss && !records.isEmpty()) {
             return false;
         }
         if (reportsLoss) {
-            split.page.orElseThrow().fields().path("lost").forEach(this::addLoss);
+            split.page().orElseThrow().fields().path("lost").forEach(this::addLoss);
         }
         if (lane.isOpen) {
             leave(lane);
         } else {
             lane.isOpen = true;
-            split.page.ifPresent(page -> open(page.fields()));
+            split.page().ifPresent(page -> open(page.fields()));
         }
         return true;
     }
@@ -170,9 +170,9 @@ final class SplitMerge<R extends PlacedRecord> {
                     ? turnAt(recordsOf(split).get(lane.taken).timestampMs())
                     : lane.turn;
         }
-        boolean usesTime = read.isSearch() || read.isBackward() || split.failure.isPresent();
+        boolean usesTime = read.isSearch() || read.isBackward() || split.failure().isPresent();
         long earliest = usesTime ? Math.max(lane.turn, turnAt(split.timeMs)) : lane.turn;
-        return Math.max(earliest, split.firstRecordMs.map(this::turnAt).orElse(earliest));
+        return Math.max(earliest, split.firstRecordMs().map(this::turnAt).orElse(earliest));
     }
 
     /** All negative timestamps count as -1. */
@@ -181,18 +181,19 @@ final class SplitMerge<R extends PlacedRecord> {
     }
 
     private List<R> recordsOf(Split<R> split) {
-        return split.page.isPresent() ? split.page.get().records() : List.of();
+        return split.page().isPresent() ? split.page().get().records() : List.of();
     }
 
     private boolean stopAt(Split<R> split, RuntimeException failure) {
         isInLoss = false;
-        if (split.isDamaged) {
+        boolean isDamaged = split.state() == Split.State.DAMAGED;
+        if (isDamaged) {
             damage = damage.or(() -> Optional.of(failure));
             lanes.remove();
         } else if (records.isEmpty() && !fields.has("lost")) {
             throw failure;
         }
-        return split.isDamaged;
+        return isDamaged;
     }
 
     private void open(JsonNode page) {
@@ -220,26 +221,26 @@ final class SplitMerge<R extends PlacedRecord> {
 
     private void leave(Lane<R> lane) {
         Split<R> split = lane.first;
-        if (split.passesAll) {
+        if (split.passesAll()) {
             passed.put(split.partition, split.lastOffset(read.isBackward()));
-            split.page.ifPresent(page -> lastAnswers.add(page.fields()));
+            split.page().ifPresent(page -> lastAnswers.add(page.fields()));
         }
         long last = split.lastOffset(read.isBackward());
-        boolean endsInLoss = split.page.stream()
+        boolean endsInLoss = split.page().stream()
                 .flatMap(page -> page.fields().path("lost").valueStream())
                 .anyMatch(loss -> loss.path("from_offset").asLong() <= last
                         && last < loss.path("to_offset").asLong());
-        isInLoss = (isInLoss || endsInLoss) && split.next.isPresent();
-        pageBytes += split.memoryBytes;
-        leftBehindBytes += split.bytes;
+        isInLoss = (isInLoss || endsInLoss) && split.next().isPresent();
+        pageBytes += split.memoryBytes();
+        leftBehindBytes += split.bytes();
         if (read.isSearch() && read.mixesPartitions()) {
-            lane.unprovenBytes = split.bytes;
+            lane.unprovenBytes = split.bytes();
         } else {
-            provenBytes += split.bytes;
+            provenBytes += split.bytes();
         }
         lane.isOpen = false;
         lane.taken = 0;
-        split.next.ifPresentOrElse(next -> lane.first = next, lanes::remove);
+        split.next().ifPresentOrElse(next -> lane.first = next, lanes::remove);
     }
 
     /** Returns what is merged. A loss that may still grow stays behind, with all else. */

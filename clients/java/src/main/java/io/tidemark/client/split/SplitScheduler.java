@@ -87,18 +87,18 @@ public final class SplitScheduler<R extends PlacedRecord> {
         private void add(Split<R> first) {
             int waitingBefore = waiting;
             int depth = 0;
-            for (Optional<Split<R>> next = Optional.of(first); next.isPresent(); next = next.get().next, depth++) {
+            for (Optional<Split<R>> next = Optional.of(first); next.isPresent(); next = next.get().next(), depth++) {
                 Split<R> split = next.get();
-                if (split.isUncut()) {
-                    uncutBytes += split.bytes;
+                if (split.state() == State.UNCUT) {
+                    uncutBytes += split.bytes();
                     fewestBeforeARest = Math.min(fewestBeforeARest, waiting - waitingBefore);
                     return;
                 }
-                cutBytes += split.bytes;
-                if (split.state != State.WAITING) {
-                    memoryBytes += split.memoryBytes;
-                    startedBytes += split.bytes;
-                    doneBytes += split.state == State.DONE ? split.bytes : 0;
+                cutBytes += split.bytes();
+                if (!split.isWaiting()) {
+                    memoryBytes += split.memoryBytes();
+                    startedBytes += split.bytes();
+                    doneBytes += split.hasEnded() ? split.bytes() : 0;
                 } else if (waiting++ == waitingBefore) {
                     Candidate<R> own = new Candidate<>(split, depth);
                     mostUrgent = mostUrgent
@@ -125,8 +125,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
                                 ? next.depth()
                                 : read.isBackward() ? -next.split().timeMs : next.split().timeMs)
                 .thenComparingInt(next -> next.split().partition);
-        // Until the first plan names the partitions, one rest stands for them all.
-        Split<R> all = new Split<>(-1, 0, 0, read.isBackward() ? Long.MAX_VALUE : -1, Optional.empty(), 0);
+        Split<R> all = Split.ofAll(read);
         rests.put(all.partition, all);
         merge.addLane(all);
     }
@@ -168,8 +167,8 @@ public final class SplitScheduler<R extends PlacedRecord> {
             return Optional.empty();
         }
         Survey now = new Survey();
-        Optional<Split<R>> awaited = merge.awaited().filter(split -> split.state == State.WAITING);
-        if (awaited.filter(split -> !split.isUncut()).isPresent()) {
+        Optional<Split<R>> awaited = merge.awaited().filter(Split::isWaiting);
+        if (awaited.filter(split -> split.state() != State.UNCUT).isPresent()) {
             return start(awaited.get(), Long.MAX_VALUE, nowMs);
         }
         boolean isOutage = pace.hasWaitedLongEnough(nowMs);
@@ -180,7 +179,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         return now.mostUrgent
                 .map(Candidate::split)
                 .filter(split -> !isOutage
-                        && (read.kind() == SplitRead.Kind.HISTOGRAM || now.startedBytes + split.bytes <= rampBytes))
+                        && (read.kind() == SplitRead.Kind.HISTOGRAM || now.startedBytes + split.bytes() <= rampBytes))
                 .flatMap(split -> start(split, read.memoryBytes() - now.memoryBytes, nowMs));
     }
 
@@ -217,9 +216,11 @@ public final class SplitScheduler<R extends PlacedRecord> {
         String token = split.token.orElseThrow();
         long fitting = sizes.fittingBytes(partitions());
         Request request;
-        if (split.isDamaged || (split.canBeCut && split.bytes > OVERSIZE * fitting)) {
+        boolean isSuspect = split.state() == State.SUSPECT;
+        if (isSuspect || (split.canBeCut && split.bytes() > OVERSIZE * fitting)) {
             // The smallest split around a damaged batch has the time of that batch, and so gives the error its turn.
-            long bytes = split.isDamaged ? 1 : fitting;
+            long bytes = isSuspect ? 1 : fitting;
+            split.startPlan();
             request = new Request(/* isPlan= */ true, token, /* follows= */ false, MAX_PLANNED_SPLITS / 8, bytes);
         } else {
             boolean skipsRecords = read.hasSeen(split.partition, split.firstOffset(read.isBackward()));
@@ -229,10 +230,9 @@ public final class SplitScheduler<R extends PlacedRecord> {
             if (reserved > freeBytes) {
                 return Optional.empty();
             }
-            split.memoryBytes = reserved;
+            split.startPage(reserved);
             request = new Request(/* isPlan= */ false, token, /* follows= */ false, limit, pageBytes);
         }
-        split.state = State.RUNNING;
         return Optional.of(new Call<>(request, Optional.of(split), pace.start(nowMs)));
     }
 
@@ -241,7 +241,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         if (call.split.isEmpty()) {
             addPlan(answer.fields());
         } else if (call.request.isPlan()) {
-            replace(call.split.get(), answer.fields(), call.request.bytes());
+            replace(call.split.get(), answer, call.request.bytes());
         } else {
             addPage(call.split.get(), answer, call.request.bytes());
         }
@@ -249,17 +249,17 @@ public final class SplitScheduler<R extends PlacedRecord> {
 
     private void addPlan(JsonNode plan) {
         if (newestPlan.isEmpty() && hasTooSmallSplits(plan)) {
-            rests.values().forEach(rest -> rest.fail(new ChainNeeded()));
+            failRests(new ChainNeeded());
             return;
         }
         Map<Integer, Split<R>> lastSplits = new HashMap<>(rests);
         rests.values().forEach(Split::giveWay);
         rests = new HashMap<>();
         for (JsonNode entry : plan.path("splits")) {
-            Split<R> split = unlessSeen(Split.of(entry, Optional.empty()));
+            Split<R> split = Split.of(entry, Optional.empty(), /* canBeCut= */ true, read);
             Optional.ofNullable(lastSplits.put(split.partition, split))
                     .ifPresentOrElse(before -> before.followedBy(split), () -> merge.addLane(split));
-            if (split.isUncut()) {
+            if (split.state() == State.UNCUT) {
                 rests.put(split.partition, split);
             }
         }
@@ -280,79 +280,64 @@ public final class SplitScheduler<R extends PlacedRecord> {
                                 .size()));
     }
 
-    private Split<R> unlessSeen(Split<R> split) {
-        if (split.token.isPresent() && read.hasSeen(split.partition, split.lastOffset(read.isBackward()))) {
-            split.state = State.DONE;
-        }
-        return split;
-    }
-
-    private void replace(Split<R> whole, JsonNode plan, long splitBytes) {
+    private void replace(Split<R> whole, Answer<R> plan, long splitBytes) {
         Split<R> last = whole;
-        for (JsonNode entry : plan.path("splits")) {
-            last = last.followedBy(unlessSeen(Split.of(entry, nextToken(plan))));
-            last.canBeCut = !entry.has("page_token") || last.bytes <= splitBytes;
+        for (JsonNode entry : plan.fields().path("splits")) {
+            boolean canBeCut = !entry.has("page_token") || entry.path("bytes").asLong() <= splitBytes;
+            last = last.followedBy(Split.of(entry, plan.nextToken(), canBeCut, read));
         }
         whole.giveWay();
     }
 
-    private static Optional<String> nextToken(JsonNode answer) {
-        return Optional.ofNullable(answer.path("next_page_token").textValue());
-    }
-
     private void addPage(Split<R> split, Answer<R> page, long pageBytes) {
-        Optional<String> next = nextToken(page.fields());
-        long readBytes = Math.min(
-                split.bytes,
-                next.isEmpty() ? split.bytes : page.fields().path("read_bytes").asLong());
+        long readBytes = page.nextToken().isEmpty()
+                ? split.bytes()
+                : Math.min(split.bytes(), page.fields().path("read_bytes").asLong());
         sizes.note(page, readBytes);
-        split.memoryBytes = page.sizeBytes();
         // A large record of each partition would not fit into the memory. Its time is enough until it has its turn.
         if (read.mixesPartitions()
                 && page.records().size() == 1
                 && page.sizeBytes() > pageBytes
-                && split.firstRecordMs.isEmpty()
+                && split.firstRecordMs().isEmpty()
                 && !page.fields().has("lost")
-                && memoryBytes() > read.memoryBytes()) {
-            split.firstRecordMs = Optional.of(page.records().get(0).timestampMs());
-            split.state = State.WAITING;
-            return;
+                && memoryBytes() - split.memoryBytes() + page.sizeBytes() > read.memoryBytes()) {
+            split.giveUp(page.sizeBytes(), page.records().get(0).timestampMs());
+        } else {
+            split.keep(page, readBytes);
         }
-        if (next.isPresent()) {
-            Split<R> remainder = split.followedBy(
-                    new Split<>(split.partition, split.from, split.to, split.timeMs, next, split.bytes - readBytes));
-            remainder.isRemainder = true;
-            remainder.canBeCut = split.canBeCut;
-        }
-        split.bytes = readBytes;
-        split.passesAll = next.isEmpty();
-        split.page = Optional.of(page);
-        split.state = State.DONE;
     }
 
     public void failed(Call<R> call, RuntimeException error, Trouble trouble, long nowMs) {
         RuntimeException failure = trouble == Trouble.OLDER_API ? new ChainNeeded() : error;
         isPlanning &= call.split.isPresent();
-        call.split.ifPresent(split -> split.state = State.WAITING);
         if (trouble == Trouble.TEMPORARY) {
             pace.failed(call.halvings, nowMs);
-            boolean isAwaited = merge.awaited()
-                    .filter(split -> call.split.map(split::equals).orElseGet(split::isUncut))
-                    .isPresent();
-            if (!isAwaited || !pace.hasWaitedLongEnough(nowMs)) {
+            if (!isAwaited(call) || !pace.hasWaitedLongEnough(nowMs)) {
+                call.split.ifPresent(Split::retry);
                 return;
             }
         } else {
             pace.answered();
         }
         if (call.split.isEmpty()) {
-            rests.values().forEach(rest -> rest.fail(failure));
+            failRests(failure);
             return;
         }
         Split<R> split = call.split.get();
-        split.isDamaged = trouble == Trouble.DAMAGE;
-        if (!split.isDamaged || !split.canBeCut || !read.mixesPartitions() || call.request.isPlan()) {
-            split.fail(failure);
+        if (trouble == Trouble.DAMAGE && split.canBeCut && read.mixesPartitions() && !call.request.isPlan()) {
+            split.suspect();
+        } else {
+            split.fail(failure, trouble == Trouble.DAMAGE);
         }
+    }
+
+    private boolean isAwaited(Call<R> call) {
+        return merge.awaited()
+                .filter(split -> call.split.map(split::equals).orElse(split.state() == State.UNCUT))
+                .isPresent();
+    }
+
+    private void failRests(RuntimeException failure) {
+        rests.values().forEach(rest -> rest.fail(failure, /* isDamage= */ false));
     }
 }

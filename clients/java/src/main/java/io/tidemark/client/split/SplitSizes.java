@@ -84,13 +84,13 @@ final class SplitSizes {
 
     /** Returns {@code max_bytes} for a split. A search leaves some room for a sudden heap of matches. */
     long pageBytes(Split<?> split, int partitions, int width) {
-        long likely = Math.max((long) (2 * share() * split.bytes), read.memoryBytes() / (4L * width));
+        long likely = Math.max((long) (2 * share() * split.bytes()), read.memoryBytes() / (4L * width));
         return split.isRemainder ? largestPage(partitions) : Math.max(1, Math.min(largestPage(partitions), likely));
     }
 
     /** A page has at least one record, which can be larger than {@code max_bytes}. */
     long reservedBytes(Split<?> split, long pageBytes) {
         return Math.max(
-                Math.max(pageBytes, split.memoryBytes), Math.min(MAX_PAGE_BYTES, (long) (share() * split.bytes)));
+                Math.max(pageBytes, split.memoryBytes()), Math.min(MAX_PAGE_BYTES, (long) (share() * split.bytes())));
     }
 }
