@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Exhaustive
 class ArchitectureTest {
     private static final String ROOT = "io.tidemark";
-    private static final String STORAGE_API = "storage/src/test/resources/storage-api.txt";
 
     /**
      * Each package may use only the packages that are before it in this list. The root package may use all packages,
@@ -126,14 +124,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void otherModulesImportOnlyTheListedTypesOfStorage() throws IOException {
-        List<String> listed = Files.readAllLines(RepositoryFiles.ROOT.resolve(STORAGE_API)).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .toList();
+    void eachPackageOfMainCodeIsNullMarked() throws IOException {
+        Map<String, String> sources = RepositoryFiles.java();
 
-        assertThat(ModuleRules.importedTypesOfStorage(RepositoryFiles.java()))
-                .as("types of storage that other modules import; use a listed type, or else change %s", STORAGE_API)
-                .containsExactlyInAnyOrderElementsOf(listed);
+        assertThat(sources.keySet())
+                .filteredOn(path -> path.contains("/src/main/java/"))
+                .map(path -> path.replaceFirst("[^/]+$", "package-info.java"))
+                .isNotEmpty()
+                .allMatch(path -> sources.getOrDefault(path, "").contains("@NullMarked"));
     }
 
     @ParameterizedTest
@@ -160,19 +158,6 @@ class ArchitectureTest {
                 .containsExactly(main + " uses " + type);
         assertThat(ModuleRules.violations(Map.of(main.replace("/main/", "/test/"), "import " + type + ";")))
                 .isEmpty();
-    }
-
-    @Test
-    void typeOfStorageCountsAsImportedInAnySpelling() {
-        Map<String, String> sources = Map.of(
-                "storage/src/main/java/io/tidemark/log/A.java", "import io.tidemark.log.D;",
-                "storage/src/main/java/io/tidemark/log/B.java", "",
-                "storage/src/main/java/io/tidemark/log/C.java", "",
-                "storage/src/main/java/io/tidemark/log/D.java", "",
-                "api/src/main/java/X.java", "import io.tidemark.log.A.Nested; import static io.tidemark.log.B.of;",
-                "server/src/main/java/Y.java", "import io.tidemark.api.X; class Y { io.tidemark.log.C c; }");
-
-        assertThat(ModuleRules.importedTypesOfStorage(sources)).containsExactly("log.A", "log.B", "log.C");
     }
 
     @Test

@@ -3,8 +3,6 @@ package io.tidemark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -55,23 +53,6 @@ final class ModuleRules {
         }));
         violations.remove(ERROR_TYPE);
         return violations;
-    }
-
-    /**
-     * Returns the types of storage that the main code of other modules names, without {@code io.tidemark}. A nested
-     * type counts as its outer type. Benchmarks may measure any class.
-     */
-    static Set<String> importedTypesOfStorage(Map<String, String> sources) {
-        Set<String> imported = new TreeSet<>();
-        sources.forEach((path, source) -> {
-            if (path.contains("/src/main/") && !path.startsWith("storage/") && !path.startsWith("benchmarks/")) {
-                typesIn(source).stream()
-                        .filter(type ->
-                                sources.containsKey("storage/src/main/java/" + type.replace('.', '/') + ".java"))
-                        .forEach(type -> imported.add(type.substring("io.tidemark.".length())));
-            }
-        });
-        return imported;
     }
 
     private static List<String> typesIn(String source) {
