@@ -189,7 +189,14 @@ final class Split<R> {
     void keep(SplitApi.Answer<R> answer, long readBytes) {
         if (answer.nextToken().isPresent()) {
             followedBy(new Split<>(
-                    partition, from, to, timeMs, answer.nextToken(), bytes - readBytes, canBeCut, /* isRemainder= */ true));
+                    partition,
+                    from,
+                    to,
+                    timeMs,
+                    answer.nextToken(),
+                    bytes - readBytes,
+                    canBeCut,
+                    /* isRemainder= */ true));
         }
         state = State.READ;
         page = Optional.of(answer);

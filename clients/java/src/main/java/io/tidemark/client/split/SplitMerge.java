@@ -170,7 +170,8 @@ final class SplitMerge<R extends PlacedRecord> {
                     ? turnAt(recordsOf(split).get(lane.taken).timestampMs())
                     : lane.turn;
         }
-        boolean usesTime = read.isSearch() || read.isBackward() || split.failure().isPresent();
+        boolean usesTime =
+                read.isSearch() || read.isBackward() || split.failure().isPresent();
         long earliest = usesTime ? Math.max(lane.turn, turnAt(split.timeMs)) : lane.turn;
         return Math.max(earliest, split.firstRecordMs().map(this::turnAt).orElse(earliest));
     }

@@ -87,7 +87,9 @@ public final class SplitScheduler<R extends PlacedRecord> {
         private void add(Split<R> first) {
             int waitingBefore = waiting;
             int depth = 0;
-            for (Optional<Split<R>> next = Optional.of(first); next.isPresent(); next = next.get().next(), depth++) {
+            for (Optional<Split<R>> next = Optional.of(first);
+                    next.isPresent();
+                    next = next.get().next(), depth++) {
                 Split<R> split = next.get();
                 if (split.state() == State.UNCUT) {
                     uncutBytes += split.bytes();
