@@ -3836,6 +3836,7 @@ components:
         | TOO_LARGE | a single record, or a batch of Kafka, is too large |
         | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records |
         | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
+        | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` names it |
       type: string
     Problem:
       type: object

@@ -3,6 +3,7 @@ package io.tidemark.partition;
 import io.tidemark.concurrent.CpuLimitException;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
@@ -54,7 +55,8 @@ public final class PartitionErrorConverter {
     private static KafkaErrorDetails refusal(TopicName topic, String number, RuntimeException failure) {
         if (failure instanceof CorruptBatchException e) {
             LOG.error("damaged batch, topic={} partition={}", topic, number, e);
-            return new KafkaErrorDetails(e.error(), String.valueOf(e.getMessage()));
+            // Only a stored batch has an offset.
+            return e.firstOffset() < 0 ? e.details() : e.details().named(ErrorName.PARTITION_DAMAGED);
         }
         if (failure instanceof CpuLimitException) {
             return new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, String.valueOf(failure.getMessage()));
@@ -65,7 +67,10 @@ public final class PartitionErrorConverter {
         }
         if (failure instanceof StoreUnavailableException e) {
             LOG.warn("store unavailable, topic={} partition={} reason={}", topic, number, e.toString());
-            return new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice());
+            KafkaErrorDetails details = new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice());
+            return e.getCause() instanceof StalePartitionHeadException
+                    ? details.named(ErrorName.PARTITION_DAMAGED)
+                    : details;
         }
         LOG.error("unexpected failure, topic={} partition={}", topic, number, failure);
         return new KafkaErrorDetails(

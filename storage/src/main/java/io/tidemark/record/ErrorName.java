@@ -9,5 +9,7 @@ public enum ErrorName {
     /** The key was used for other records. */
     IDEMPOTENCY_KEY_REUSED,
     /** The request is invalid, but its key has stored records, which may be the same. */
-    IDEMPOTENCY_KEY_HAS_RECORDS
+    IDEMPOTENCY_KEY_HAS_RECORDS,
+    /** A stored batch is damaged, or its object is missing. The other partitions can be read. */
+    PARTITION_DAMAGED
 }

@@ -9,6 +9,7 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
@@ -167,6 +168,11 @@ class DamagedRangeTest {
             next = log.reader.readRange(query, page.value().nextToken(), limits(limit));
         }
         checkFailure.accept(next);
+        // The commands and the Java client of release 0.10.0 know no name, and match these words.
+        assertThat(next).isInstanceOfSatisfying(ResultOrError.Failure.class, failure -> {
+            assertThat(failure.details().name()).contains(ErrorName.PARTITION_DAMAGED);
+            assertThat(failure.details().message()).matches("(?s)Partition 0 cannot be read( at offset \\d+\\.|:) .+");
+        });
         return read.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.ApiOutage;
+import io.tidemark.cli.client.SplitTrouble;
 import io.tidemark.client.split.ChainNeeded;
 import io.tidemark.client.split.MergedPage;
 import io.tidemark.client.split.ParallelRead;
@@ -95,7 +95,7 @@ record HistogramSplits(ApiClient api, String path, Map<String, String> query) im
     /** A histogram with a damaged batch has no part that could be shown. */
     @Override
     public Trouble troubleOf(RuntimeException failure) {
-        Trouble trouble = Trouble.of(failure, failure instanceof ApiOutage);
+        Trouble trouble = SplitTrouble.of(failure);
         return trouble == Trouble.DAMAGE ? Trouble.FINAL : trouble;
     }
 }

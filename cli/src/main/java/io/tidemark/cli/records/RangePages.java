@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.ApiOutage;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.SplitTrouble;
 import io.tidemark.client.split.ChainNeeded;
 import io.tidemark.client.split.MergedPage;
 import io.tidemark.client.split.ParallelRead;
@@ -211,7 +211,7 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
 
     @Override
     public Trouble troubleOf(RuntimeException failure) {
-        return Trouble.of(failure, failure instanceof ApiOutage);
+        return SplitTrouble.of(failure);
     }
 
     @Override

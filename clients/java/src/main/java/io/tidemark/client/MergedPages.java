@@ -76,6 +76,8 @@ final class MergedPages implements SplitApi<Fields> {
 
     @Override
     public Trouble troubleOf(RuntimeException failure) {
-        return Trouble.of(failure, failure instanceof TidemarkException refusal && refusal.isTemporary());
+        return failure instanceof TidemarkException refusal
+                ? Trouble.of(failure, refusal.field("error_name").asText(), refusal.isTemporary())
+                : Trouble.FINAL;
     }
 }

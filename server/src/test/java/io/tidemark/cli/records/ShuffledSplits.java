@@ -64,8 +64,11 @@ final class ShuffledSplits {
     private static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
+        final String name;
+
         Refusal(JsonNode body) {
             super(body.path("message").asText());
+            name = body.path("error_name").asText();
         }
     }
 
@@ -188,7 +191,9 @@ final class ShuffledSplits {
                             answer -> scheduler.answered(call, answer),
                             () -> scheduler.failed(call, new IllegalStateException("lost"), Trouble.TEMPORARY, nowMs));
         } catch (Refusal e) {
-            scheduler.failed(call, e, Trouble.of(e, /* isTemporary= */ false), nowMs);
+            // Without the sentence, only the name can tell of damage.
+            Trouble trouble = Trouble.of(new IllegalStateException(), e.name, /* isTemporary= */ false);
+            scheduler.failed(call, e, trouble, nowMs);
         }
     }
 }

@@ -63,10 +63,16 @@ public interface SplitApi<R> {
         OLDER_API,
         FINAL;
 
-        /** @param isTemporary whether the status or the connection allows another try */
-        public static Trouble of(RuntimeException failure, boolean isTemporary) {
+        /**
+         * @param errorName the field {@code error_name} of the answer, or an empty text
+         * @param isTemporary whether the status or the connection allows another try
+         */
+        public static Trouble of(RuntimeException failure, String errorName, boolean isTemporary) {
             String message = String.valueOf(failure.getMessage());
-            if (message.matches("(?s)Partition \\d+ cannot be read.*")) {
+            // Release 0.10.0 gives no name, but one of two sentences that begin in this way.
+            if (errorName.isEmpty()
+                    ? message.matches("(?s)Partition \\d+ cannot be read.*")
+                    : errorName.equals("PARTITION_DAMAGED")) {
                 return DAMAGE;
             }
             boolean isUnknown =
