@@ -9,7 +9,11 @@ public final class SplitTrouble {
     public static Trouble of(RuntimeException failure) {
         boolean isTemporary = failure instanceof ApiOutage;
         return (isTemporary ? failure.getCause() : failure) instanceof ApiRefusal refusal
-                ? Trouble.of(failure, refusal.body().path("error_name").asText(), isTemporary)
-                : Trouble.of(failure, "", isTemporary);
+                ? Trouble.of(
+                        failure,
+                        refusal.status(),
+                        refusal.body().path("error_name").asText(),
+                        isTemporary)
+                : Trouble.of(failure, 0, "", isTemporary);
     }
 }

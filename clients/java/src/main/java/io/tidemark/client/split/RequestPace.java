@@ -13,6 +13,9 @@ final class RequestPace {
     private static final long FIRST_PAUSE_MS = 200;
     private static final long LONGEST_PAUSE_MS = 5_000;
 
+    /** A few requests always fail. Only more than one in so many mean that the read is too wide. */
+    private static final int REQUESTS_PER_FAILURE = 50;
+
     private final int maxWidth;
     private double width;
 
@@ -22,10 +25,15 @@ final class RequestPace {
     private int running;
     private long nextStartMs;
 
-    /** Requests that were on their way together fail together. Only the first of them halves the width. */
+    /** Requests that were on their way together fail together. They halve the width only once. */
     private int halvings;
 
     private int halvingsInARow;
+
+    /** A round ends when as many requests have ended as may run at once. */
+    private int endsInRound;
+
+    private int failuresInRound;
     private OptionalLong outageSinceMs = OptionalLong.empty();
 
     RequestPace(int maxWidth, long nowMs) {
@@ -60,20 +68,35 @@ final class RequestPace {
 
     /** Notes an answer that is no temporary failure. */
     void answered() {
-        running--;
+        end();
         width = Math.min(maxWidth, width + (width < safeWidth ? 1 : 1 / width));
         halvingsInARow = 0;
         outageSinceMs = OptionalLong.empty();
     }
 
-    void failed(int halvingsAtStart, long nowMs) {
-        running--;
+    /** Below a width of {@link #REQUESTS_PER_FAILURE}, each failure halves. That protects the writers of a small account. */
+    void failed(int halvingsAtStart, boolean isThrottled, long nowMs) {
+        end();
         outageSinceMs = OptionalLong.of(outageSinceMs.orElse(nowMs));
-        if (halvingsAtStart == halvings) {
+        if (halvingsAtStart == halvings && (isThrottled || ++failuresInRound * REQUESTS_PER_FAILURE > width())) {
             halvings++;
+            beginRound();
             width = Math.max(1, width / 2);
             safeWidth = halvingsInARow == 0 ? width : safeWidth;
             nextStartMs = nowMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(halvingsInARow++, 10));
         }
+    }
+
+    private void end() {
+        if (endsInRound >= width()) {
+            beginRound();
+        }
+        endsInRound++;
+        running--;
+    }
+
+    private void beginRound() {
+        endsInRound = 0;
+        failuresInRound = 0;
     }
 }

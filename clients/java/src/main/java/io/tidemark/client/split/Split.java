@@ -20,7 +20,8 @@ final class Split<R> {
     /** False if a plan has made this split as small as it can be. */
     final boolean canBeCut;
 
-    final boolean isRemainder;
+    /** Whether it is the remainder of a split whose records have filled their page. */
+    final boolean followsFullPage;
 
     private State state;
     private long bytes;
@@ -61,7 +62,7 @@ final class Split<R> {
             Optional<String> token,
             long bytes,
             boolean canBeCut,
-            boolean isRemainder) {
+            boolean followsFullPage) {
         this.partition = partition;
         this.from = from;
         this.to = to;
@@ -69,14 +70,14 @@ final class Split<R> {
         this.token = token;
         this.bytes = bytes;
         this.canBeCut = canBeCut;
-        this.isRemainder = isRemainder;
+        this.followsFullPage = followsFullPage;
         this.state = token.isPresent() ? State.WAITING : State.UNCUT;
     }
 
     /** Returns the rest that stands for all partitions, until the first plan names them. */
     static <R> Split<R> ofAll(SplitRead read) {
         long timeMs = read.isBackward() ? Long.MAX_VALUE : -1;
-        return new Split<>(-1, 0, 0, timeMs, Optional.empty(), 0, /* canBeCut= */ true, /* isRemainder= */ false);
+        return new Split<>(-1, 0, 0, timeMs, Optional.empty(), 0, /* canBeCut= */ true, /* followsFullPage= */ false);
     }
 
     /** @param restToken the token for an entry of a plan that has none */
@@ -89,7 +90,7 @@ final class Split<R> {
                 Optional.ofNullable(entry.path("page_token").textValue()).or(() -> restToken),
                 entry.path("bytes").asLong(),
                 canBeCut,
-                /* isRemainder= */ false);
+                /* followsFullPage= */ false);
         if (split.token.isPresent() && read.hasSeen(split.partition, split.lastOffset(read.isBackward()))) {
             split.state = State.SEEN;
         }
@@ -186,17 +187,10 @@ final class Split<R> {
     }
 
     /** Keeps a page that has read so many stored bytes. */
-    void keep(SplitApi.Answer<R> answer, long readBytes) {
+    void keep(SplitApi.Answer<R> answer, long readBytes, boolean isFull) {
         if (answer.nextToken().isPresent()) {
-            followedBy(new Split<>(
-                    partition,
-                    from,
-                    to,
-                    timeMs,
-                    answer.nextToken(),
-                    bytes - readBytes,
-                    canBeCut,
-                    /* isRemainder= */ true));
+            followedBy(
+                    new Split<>(partition, from, to, timeMs, answer.nextToken(), bytes - readBytes, canBeCut, isFull));
         }
         state = State.READ;
         page = Optional.of(answer);

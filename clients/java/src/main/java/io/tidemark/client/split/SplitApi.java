@@ -55,7 +55,9 @@ public interface SplitApi<R> {
 
     /** What a failure means for the read. */
     enum Trouble {
-        /** Status 429, 502 to 504, status 500 of a gateway, or a broken connection. */
+        /** Status 429. No other status proves that there are too many requests: Lambda's throttle gives 503. */
+        THROTTLED,
+        /** Status 502 to 504, status 500 of a gateway, or a broken connection. */
         TEMPORARY,
         /** A damaged batch or a missing object, which stops only its partition. */
         DAMAGE,
@@ -64,10 +66,11 @@ public interface SplitApi<R> {
         FINAL;
 
         /**
+         * @param status 0 if there was no answer
          * @param errorName the field {@code error_name} of the answer, or an empty text
          * @param isTemporary whether the status or the connection allows another try
          */
-        public static Trouble of(RuntimeException failure, String errorName, boolean isTemporary) {
+        public static Trouble of(RuntimeException failure, int status, String errorName, boolean isTemporary) {
             String message = String.valueOf(failure.getMessage());
             // Release 0.10.0 gives no name, but one of two sentences that begin in this way.
             if (errorName.isEmpty()
@@ -75,9 +78,12 @@ public interface SplitApi<R> {
                     : errorName.equals("PARTITION_DAMAGED")) {
                 return DAMAGE;
             }
+            if (isTemporary) {
+                return status == 429 ? THROTTLED : TEMPORARY;
+            }
             boolean isUnknown =
                     message.matches("(?s).*(unknown field \"(split|max)_bytes\"|\"(split_bytes|limit)\" is unknown).*");
-            return isTemporary ? TEMPORARY : isUnknown ? OLDER_API : FINAL;
+            return isUnknown ? OLDER_API : FINAL;
         }
     }
 }

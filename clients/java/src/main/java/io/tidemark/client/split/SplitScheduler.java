@@ -305,15 +305,16 @@ public final class SplitScheduler<R extends PlacedRecord> {
                 && memoryBytes() - split.memoryBytes() + page.sizeBytes() > read.memoryBytes()) {
             split.giveUp(page.sizeBytes(), page.records().get(0).timestampMs());
         } else {
-            split.keep(page, readBytes);
+            // A page also ends, even without a record, when it has searched its share of compressed values.
+            split.keep(page, readBytes, /* isFull= */ 2 * page.sizeBytes() > pageBytes);
         }
     }
 
     public void failed(Call<R> call, RuntimeException error, Trouble trouble, long nowMs) {
         RuntimeException failure = trouble == Trouble.OLDER_API ? new ChainNeeded() : error;
         isPlanning &= call.split.isPresent();
-        if (trouble == Trouble.TEMPORARY) {
-            pace.failed(call.halvings, nowMs);
+        if (trouble == Trouble.TEMPORARY || trouble == Trouble.THROTTLED) {
+            pace.failed(call.halvings, trouble == Trouble.THROTTLED, nowMs);
             if (!isAwaited(call) || !pace.hasWaitedLongEnough(nowMs)) {
                 call.split.ifPresent(Split::retry);
                 return;

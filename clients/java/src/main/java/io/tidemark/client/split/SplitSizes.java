@@ -13,6 +13,9 @@ final class SplitSizes {
     /** One request reads no more. */
     private static final long MAX_SPLIT_BYTES = 64 << 20;
 
+    /** Only so many requests start in a second. Smaller splits for a wider read would just wait for their start. */
+    private static final int MAX_WIDTH = 250;
+
     private static final long MAX_PAGE_BYTES = 6_000_000;
 
     /** Returning a byte takes about as long as searching so many. */
@@ -74,7 +77,8 @@ final class SplitSizes {
      * @param uncutBytes towards the end, splits shrink, so that the last requests end together
      */
     long forPlan(long cutBytes, long uncutBytes, int partitions, int width) {
-        long bytes = Math.max(FIRST_SPLIT_BYTES, Math.min(RAMP * cutBytes, uncutBytes * 2 / 3) / width);
+        long bytes =
+                Math.max(FIRST_SPLIT_BYTES, Math.min(RAMP * cutBytes, uncutBytes * 2 / 3) / Math.min(width, MAX_WIDTH));
         if (read.mixesPartitions()) {
             // The merge needs the next split of each partition, also if the read ends a record later.
             bytes = Math.min(bytes, Math.max(BLOCK_BYTES, RAMP * cutBytes / (2L * partitions)));
@@ -85,7 +89,7 @@ final class SplitSizes {
     /** Returns {@code max_bytes} for a split. A search leaves some room for a sudden heap of matches. */
     long pageBytes(Split<?> split, int partitions, int width) {
         long likely = Math.max((long) (2 * share() * split.bytes()), read.memoryBytes() / (4L * width));
-        return split.isRemainder ? largestPage(partitions) : Math.max(1, Math.min(largestPage(partitions), likely));
+        return split.followsFullPage ? largestPage(partitions) : Math.max(1, Math.min(largestPage(partitions), likely));
     }
 
     /** A page has at least one record, which can be larger than {@code max_bytes}. */

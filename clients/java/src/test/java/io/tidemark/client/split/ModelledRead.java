@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /** Runs the real scheduler and merge against a {@link ModelledTopic}, in simulated time. */
@@ -21,12 +22,17 @@ final class ModelledRead {
     long overheadMs = 60;
     long planMs = 120;
     long restoreMs = 700;
+
+    /** For a MB of values. */
     double msPerMegabyte = 22;
 
     /** A function beyond this number is refused. */
     int functions = Integer.MAX_VALUE;
 
     LongPredicate isOutage = nowMs -> false;
+
+    /** Says for each request whether it fails. It does so only at its end, which wastes the most time. */
+    BooleanSupplier fails = () -> false;
 
     /** What the caller needs for a record. */
     long printMs;
@@ -36,10 +42,12 @@ final class ModelledRead {
     long nowMs;
     int mostRunning;
     int refused;
+    int failed;
     long mostHeldBytes;
     SplitScheduler.Progress progress = new SplitScheduler.Progress(0, 0, Optional.empty());
 
-    private final ModelledTopic topic;
+    final ModelledTopic topic;
+
     private final Queue<Running> running = new PriorityQueue<>(Comparator.comparingLong(Running::endMs));
     private int restored = 1;
     private int busy;
@@ -53,7 +61,7 @@ final class ModelledRead {
     /** Reads until the caller has so many records, or the topic ends. */
     ModelledRead read(boolean isSearch, long wanted, Map<Integer, Long> seen) {
         int firstBlocks = isSearch
-                ? ModelledTopic.PAGE_BLOCKS + (topic.mixes ? topic.ends.length : 0)
+                ? topic.pageBlocks(ModelledTopic.PAGE_BLOCKS + (topic.mixes ? topic.ends.length : 0))
                 : topic.mixes ? Math.max(16, topic.ends.length) : 16;
         Answer<Block> first = topic.firstPage(firstBlocks);
         nowMs = restoreMs + timeFor(topic.readBytes);
@@ -116,7 +124,7 @@ final class ModelledRead {
     }
 
     private long timeFor(long bytes) {
-        return overheadMs + (long) (msPerMegabyte * bytes / 1e6);
+        return overheadMs + (long) (msPerMegabyte * topic.inflation * bytes / 1e6);
     }
 
     private void end(Running ended, SplitScheduler<Block> scheduler) {
@@ -125,6 +133,11 @@ final class ModelledRead {
             return;
         }
         busy--;
+        if (fails.getAsBoolean()) {
+            failed++;
+            scheduler.failed(ended.call(), new IllegalStateException("failed"), Trouble.TEMPORARY, nowMs);
+            return;
+        }
         scheduler.answered(ended.call(), ended.answer().get());
         mostHeldBytes = Math.max(mostHeldBytes, scheduler.memoryBytes());
     }

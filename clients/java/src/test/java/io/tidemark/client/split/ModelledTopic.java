@@ -23,6 +23,9 @@ final class ModelledTopic {
     static final long DAY_MS = 86_400_000;
     static final int PAGE_BLOCKS = 256;
 
+    /** A page of a search also ends after so many bytes of values. */
+    private static final long SEARCHED_BYTES = 128 << 20;
+
     final long[] ends;
     final int maxParallel;
     final boolean mixes;
@@ -32,6 +35,9 @@ final class ModelledTopic {
 
     /** What a record needs in a page. */
     long recordBytes = BLOCK * 3 / 2;
+
+    /** How many bytes of values a stored byte stands for. */
+    double inflation = 1;
 
     long readBytes;
 
@@ -51,6 +57,11 @@ final class ModelledTopic {
 
     long bytes() {
         return BLOCK * Arrays.stream(ends).sum();
+    }
+
+    /** Returns how many blocks a page reads at most, if that many fit into its stored bytes. */
+    int pageBlocks(int storedBlocks) {
+        return (int) Math.min(storedBlocks, Math.ceil(SEARCHED_BYTES / inflation / BLOCK));
     }
 
     /** Returns an empty first page that has read so many blocks, as the order of the read takes them. */
@@ -124,7 +135,7 @@ final class ModelledTopic {
     private Answer<Block> page(int partition, long from, long end, Request request) {
         List<Block> records = new ArrayList<>();
         long next = from;
-        for (; next < Math.min(end, from + PAGE_BLOCKS) && records.size() < request.limit(); next++) {
+        for (; next < Math.min(end, from + pageBlocks(PAGE_BLOCKS)) && records.size() < request.limit(); next++) {
             if (matches.test(next)) {
                 if (!records.isEmpty() && (records.size() + 1) * recordBytes > request.bytes()) {
                     break;

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the requests, bytes and memory of large reads, in simulated time. */
 class SplitSchedulerTest {
@@ -41,6 +42,44 @@ class SplitSchedulerTest {
                 .isGreaterThanOrEqualTo(1_000);
         assertThat(read.nowMs).isLessThan(20_000);
         assertThat(read.progress.readBytes()).isEqualTo(topic.bytes()).isEqualTo(read.progress.totalBytes());
+    }
+
+    @Test
+    void compressedTerabyteIsSearchedWithTheWholeWidthInAMinute() {
+        ModelledRead read = SplitTimesReport.compressedTerabyte(250, 10).search();
+
+        assertThat(read.topic.readBytes).isEqualTo(read.topic.bytes());
+        assertThat(read.nowMs).isLessThan(55_000);
+    }
+
+    @Test
+    void pageThatEndsWithoutBeingFullReservesLittleForItsRemainder() {
+        ModelledTopic topic = rareMatches(6, 40 * GB, 250);
+        topic.inflation = 8;
+
+        ModelledRead read = new ModelledRead(topic).search();
+
+        assertThat(topic.readBytes).isEqualTo(topic.bytes());
+        assertThat(read.mostRunning).isEqualTo(250);
+        assertThat(read.mostHeldBytes).isLessThan(MEMORY_BYTES / 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void oneFailureIn200CostsLittleTimeAndNoRecord(int seed) {
+        ModelledRead read = SplitTimesReport.failing(250, 16, seed).search();
+
+        assertThat(read.failed).isGreaterThan(5);
+        assertThat(read.records).hasSize(6 * 11).doesNotHaveDuplicates();
+        assertThat(read.nowMs).isLessThan(20_000);
+    }
+
+    @Test
+    void widthOf1000IsAtMostATenthSlowerThanTheAdvisedOne() {
+        long advisedMs = SplitTimesReport.plain(6, 250, 16).search().nowMs;
+
+        assertThat(advisedMs).isLessThanOrEqualTo(13_500);
+        assertThat(SplitTimesReport.plain(6, 1_000, 16).search().nowMs).isLessThanOrEqualTo(advisedMs * 11 / 10);
     }
 
     @ParameterizedTest
@@ -137,11 +176,12 @@ class SplitSchedulerTest {
         assertThat(read.mostRunning).isEqualTo(4);
     }
 
-    @Test
-    void refusalsNarrowTheReadToWhatTheAccountHas() {
-        ModelledTopic topic = rareMatches(6, 20 * GB, 400);
+    @ParameterizedTest
+    @CsvSource({"400, 10", "250, 10", "250, 100", "1000, 100"})
+    void refusalsNarrowTheReadToWhatTheAccountHas(int width, int functions) {
+        ModelledTopic topic = rareMatches(6, 20 * GB, width);
         ModelledRead read = new ModelledRead(topic);
-        read.functions = 10;
+        read.functions = functions;
 
         read.search();
 
@@ -149,9 +189,10 @@ class SplitSchedulerTest {
         assertThat(read.refused).isBetween(1, read.startsMs.size() / 5);
     }
 
-    @Test
-    void outageOfAMinuteIsWaitedOutWithFewRequests() {
-        ModelledTopic topic = rareMatches(6, 20 * GB, 32);
+    @ParameterizedTest
+    @CsvSource({"32, 20, 110", "250, 80, 140"})
+    void outageOfAMinuteIsWaitedOutWithFewRequests(int width, int gigabytes, long seconds) {
+        ModelledTopic topic = rareMatches(6, gigabytes * GB, width);
         ModelledRead read = new ModelledRead(topic);
         read.isOutage = nowMs -> nowMs >= 6_000 && nowMs < 66_000;
 
@@ -159,13 +200,13 @@ class SplitSchedulerTest {
 
         assertThat(topic.readBytes).isEqualTo(topic.bytes());
         assertThat(read.refused).isBetween(12, 80);
-        assertThat(read.nowMs).isLessThan(110_000);
+        assertThat(read.nowMs).isLessThan(1_000 * seconds);
     }
 
     @ParameterizedTest
-    @CsvSource({"0", "6000"})
-    void longerOutageFailsWithTheLastError(long fromMs) {
-        ModelledRead read = new ModelledRead(rareMatches(6, 20 * GB, 32));
+    @CsvSource({"0, 32", "6000, 32", "0, 250", "6000, 250"})
+    void longerOutageFailsWithTheLastError(long fromMs, int width) {
+        ModelledRead read = new ModelledRead(rareMatches(6, 20 * GB, width));
         read.isOutage = nowMs -> nowMs >= fromMs;
 
         assertThatThrownBy(read::search).hasMessage("refused");
