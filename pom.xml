@@ -34,13 +34,13 @@
     <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
     <!-- Tests with this tag run in ".ci/run exhaustive". -DexcludedGroups= runs them with all others. -->
     <excludedGroups>exhaustive</excludedGroups>
-    <!-- -Djacoco.skip=false writes coverage reports. -->
-    <jacoco.skip>true</jacoco.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Tidemark. All modules and scripts take it from here. -->
     <revision>0.11.0</revision>
+    <!-- Maven prints two lines for each test class only if tests are chosen by name, tag or profile. -->
+    <test.classes.hidden>true</test.classes.hidden>
     <!-- Each JVM loads and compiles the same classes again. That pays only for tests that are long, or that often wait. -->
     <test.forks>1</test.forks>
     <test.forks.server>2</test.forks.server>
@@ -621,6 +621,7 @@
               <configuration>
                 <includeScope>runtime</includeScope>
                 <outputDirectory>${project.build.directory}/lib</outputDirectory>
+                <silent>true</silent>
               </configuration>
             </execution>
           </executions>
@@ -652,8 +653,12 @@
           <configuration>
             <argLine>@{argLine} ${test.jvm} ${test.jit}</argLine>
             <forkCount>${test.forks}</forkCount>
+            <statelessTestsetInfoReporter>
+              <disable>${test.classes.hidden}</disable>
+            </statelessTestsetInfoReporter>
             <systemPropertyVariables>
               <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
+              <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
               <tidemark.localstack>${tidemark.localstack}</tidemark.localstack>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -794,8 +799,12 @@
           <forkCount>${test.forks}</forkCount>
           <!-- In this order, tests that mostly wait (store.aws, server.kafka) run beside tests that need the CPU. -->
           <runOrder>reversealphabetical</runOrder>
+          <statelessTestsetInfoReporter>
+            <disable>${test.classes.hidden}</disable>
+          </statelessTestsetInfoReporter>
           <systemPropertyVariables>
             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
+            <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
             <tidemark.localstack>${tidemark.localstack}</tidemark.localstack>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
@@ -827,26 +836,6 @@
               <outputDirectory>${project.build.directory}</outputDirectory>
               <updatePomFile>true</updatePomFile>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <version>0.8.15</version>
-        <executions>
-          <execution>
-            <id>agent</id>
-            <goals>
-              <goal>prepare-agent</goal>
-            </goals>
-          </execution>
-          <execution>
-            <id>report</id>
-            <goals>
-              <goal>report</goal>
-            </goals>
-            <phase>verify</phase>
           </execution>
         </executions>
       </plugin>
@@ -925,6 +914,40 @@
       </build>
     </profile>
     <profile>
+      <!-- -Djacoco.skip=false writes coverage reports. -->
+      <id>coverage</id>
+      <activation>
+        <property>
+          <name>jacoco.skip</name>
+          <value>false</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Builds the product, and runs only the system tests. -DskipTests=false runs the other tests too. -->
       <id>system-tests</id>
       <modules>
@@ -933,6 +956,7 @@
       <properties>
         <excludedGroups/>
         <skipTests>true</skipTests>
+        <test.classes.hidden>false</test.classes.hidden>
       </properties>
     </profile>
     <profile>
@@ -941,6 +965,7 @@
       <properties>
         <excludedGroups/>
         <groups>endpoint</groups>
+        <test.classes.hidden>false</test.classes.hidden>
         <tidemark.localstack>true</tidemark.localstack>
       </properties>
       <dependencies>
@@ -961,6 +986,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.classes.hidden>false</test.classes.hidden>
         <test.forks>2</test.forks>
         <test.forks.server>4</test.forks.server>
         <!-- The exhaustive tests of storage run long enough for the optimizing JIT compiler. Limited inlining makes it cheaper. -->
@@ -976,6 +1002,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.classes.hidden>false</test.classes.hidden>
       </properties>
     </profile>
     <profile>
@@ -987,6 +1014,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.classes.hidden>false</test.classes.hidden>
       </properties>
     </profile>
   </profiles>

@@ -2,6 +2,7 @@ package io.tidemark.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
@@ -60,6 +61,7 @@ class QueuePollTest {
     }
 
     @Test
+    @Exhaustive
     void workerThatWasWokenInVainKeepsItsNextPause() {
         ApiReply.Next winner = poll();
         ApiReply.Next loser = poll();

@@ -39,7 +39,7 @@ final class ConsumerGroupHttpIT {
     void resettingGroupOffsetsToTimestampUpdatesLag() throws Exception {
         ServerOptions options =
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory());
-        try (LocalServer server = LocalServer.start(options)) {
+        try (LocalServer server = LocalServer.start(options.withWaitsForMembers(false))) {
             HttpApiClient api = new HttpApiClient(server.url());
             String address = server.kafkaAddress();
             assertThat(api.get("/consumer-groups").json().path("data")).isEmpty();

@@ -92,6 +92,16 @@ class LocalQueueFunctionIT {
     }
 
     @Test
+    void recordReachesTheFunctionOnceAndIsFinished() throws Exception {
+        append("tea");
+
+        ConditionWaiter.until(this::queue, now -> now.path("lag").asInt(-1) == 0 && !received.isEmpty());
+
+        assertThat(received).containsExactly("tea#1");
+    }
+
+    @Test
+    @Exhaustive
     void failingRecordBecomesADeadLetterBesideOneThatHangsAndCanBeRedriven() throws Exception {
         append("hangs");
         append("bad");

@@ -53,7 +53,8 @@ final class MaintenanceAtScaleTest {
     @ValueSource(ints = {10, 100, 1_000})
     void helpersOfTheManualKeepUp(int mbPerSecond) throws IOException, InterruptedException {
         Matcher row = Pattern.compile("\\| " + mbPerSecond + " MB/s . \\d+ . (\\d+) . (\\d+);")
-                .matcher(Files.readString(Path.of("../docs/reference/limits.md")).replace(",", ""));
+                .matcher(
+                        Files.readString(Path.of("../docs/reference/limits.md")).replace(",", ""));
         assertThat(row.find()).isTrue();
 
         Result result = simulate(mbPerSecond, Integer.parseInt(row.group(1)));

@@ -11,6 +11,7 @@ import static io.tidemark.api.suite.QueueClient.results;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionWaiter;
 import java.time.Duration;
@@ -162,6 +163,7 @@ abstract class DeliveryRoutesTest {
 
     /** The clock of this test stands still. */
     @Test
+    @Exhaustive
     void longPollWithoutRecordsEndsWithItsResults() {
         String accepted = acknowledgements(entry(queue.receive("{}"), "ACCEPT"));
 

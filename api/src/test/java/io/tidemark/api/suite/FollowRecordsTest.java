@@ -4,6 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.api.BinaryRangePage;
 import io.tidemark.simulation.TestEnvironment;
@@ -85,6 +86,7 @@ abstract class FollowRecordsTest {
     }
 
     @Test
+    @Exhaustive
     void waitGoesOnAfterARecordThatDoesNotMatchAndEndsWithOneThatDoes() {
         next("&search=wanted");
         long before = usage.reading().itemReads().gets();

@@ -122,7 +122,7 @@ class LoadCommandIT {
 
     @Test
     void resultOfEachFileHasItsName() throws IOException {
-        Path other = Files.writeString(directory.resolve("other.log"), "2024-03-10 a");
+        Path other = Files.writeString(directory.resolve("other.log"), "2024-03-10 a\n");
         Path known = lines(2);
         load("two", known);
 

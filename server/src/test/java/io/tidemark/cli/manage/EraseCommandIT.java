@@ -311,7 +311,13 @@ final class EraseCommandIT {
         TopicPartition partition = new TopicPartition(topic, 0);
         List<String> values = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", SERVER.bootstrapServers(), "auto.offset.reset", "none"),
+                Map.of(
+                        "bootstrap.servers",
+                        SERVER.bootstrapServers(),
+                        "auto.offset.reset",
+                        "none",
+                        "fetch.max.wait.ms",
+                        20),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(List.of(partition));

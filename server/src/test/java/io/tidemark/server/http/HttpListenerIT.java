@@ -90,19 +90,23 @@ class HttpListenerIT {
 
     @Test
     void refusalBeforeRoutingBelowIcebergHasItsErrorObject() throws IOException {
-        Map<String, Integer> statuses = Map.of(
-                "Authorization: Bearer " + "x".repeat(11_000),
-                431,
-                "Content-Length: 99999999",
-                413,
-                "Transfer-Encoding: gzip",
-                501);
+        Map<String, Integer> statuses =
+                Map.of("Authorization: Bearer " + "x".repeat(11_000), 431, "Transfer-Encoding: gzip", 501);
         for (Map.Entry<String, Integer> header : statuses.entrySet()) {
             assertThat(request("GET", "/iceberg/v1/config", header.getKey() + "\r\n")
                             .text())
                     .contains("\"error\":{\"message\":", "\"code\":" + header.getValue());
         }
         assertThat(get("/iceberg/v1/%zz").text()).contains("\"code\":400");
+    }
+
+    /** The server waits some seconds for the announced body before it closes the connection. */
+    @Test
+    @Exhaustive
+    void largeBodyBelowIcebergHasItsErrorObject() throws IOException {
+        assertThat(request("GET", "/iceberg/v1/config", "Content-Length: 99999999\r\n")
+                        .text())
+                .contains("\"error\":{\"message\":", "\"code\":413");
     }
 
     @Test

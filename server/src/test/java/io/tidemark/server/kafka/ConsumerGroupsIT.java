@@ -282,6 +282,8 @@ final class ConsumerGroupsIT {
                 false,
                 "isolation.level",
                 "read_committed"));
+        // A consumer that closes waits for the end of its last fetch.
+        configs.put("fetch.max.wait.ms", 20);
         return server.consumer(configs);
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -268,7 +269,10 @@ final class JavaClientIT {
 
     private static List<ConsumerRecord<String, String>> read(String topic, int count, Map<String, Object> configs) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = server.consumer(configs)) {
+        // A consumer that closes waits for the end of its last fetch.
+        Map<String, Object> all = new HashMap<>(Map.of("fetch.max.wait.ms", 20));
+        all.putAll(configs);
+        try (KafkaConsumer<String, String> consumer = server.consumer(all)) {
             TopicPartition partition = new TopicPartition(topic, 0);
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));

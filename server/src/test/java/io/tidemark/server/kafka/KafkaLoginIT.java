@@ -174,6 +174,7 @@ class KafkaLoginIT {
     }
 
     @Test
+    @Exhaustive
     void unsignedExpiredAndForeignTokensAreRefused() throws IOException {
         TestIssuer issuer = secure.issuer();
         Map<String, String> tokens = Map.of(

@@ -147,7 +147,7 @@ final class ShareSessionsIT {
         List<String> received = new ArrayList<>();
 
         try (KafkaShareConsumer<String, String> consumer = new KafkaShareConsumer<>(
-                Map.of("bootstrap.servers", server.bootstrapServers(), "group.id", GROUP),
+                Map.of("bootstrap.servers", server.bootstrapServers(), "group.id", GROUP, "fetch.max.wait.ms", 20),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.subscribe(List.of("orders"));
