@@ -57,7 +57,8 @@ class CopyCommandIT {
     Path directory;
 
     static Stream<String> samples() {
-        return Stream.of("0.9.0", "5", "0.7.0", "0.6.0", "0.5.0", "4", "3", "2").limit(SeededTestRunner.size(1, 8));
+        return Stream.of("0.10.0", "0.9.0", "5", "0.7.0", "0.6.0", "0.5.0", "4", "3", "2")
+                .limit(SeededTestRunner.size(1, 9));
     }
 
     @Nested
