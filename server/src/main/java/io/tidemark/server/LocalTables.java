@@ -35,13 +35,17 @@ final class LocalTables implements Job, AutoCloseable {
     private final SchemaLookup schemas;
     private final StorageBackend location;
     private final Clock clock;
-    private final Counter rows = counter("rows", "Rows that were committed to tables");
-    private final Counter rowsWithError = counter("rows_with_error", "Rows with a value that does not fit its column");
-    private final Counter missed = counter("missed_offsets", "Offsets that were deleted before they were copied");
-    private final Counter failures = counter("failures", "Times that a run could not update a table");
-    private final Counter unfinished = counter("unfinished_runs", "Runs that left work for the next one");
-    private final Counter holds =
-            counter("holds", "Times that retention or compaction of a partition waited for a table");
+    private final Counter rows = counter("tidemark_table_rows_total", "Rows that were committed to tables");
+    private final Counter rowsWithError =
+            counter("tidemark_table_rows_with_error_total", "Rows with a value that does not fit its column");
+    private final Counter missed =
+            counter("tidemark_table_missed_offsets_total", "Offsets that were deleted before they were copied");
+    private final Counter failures =
+            counter("tidemark_table_failures_total", "Times that a run could not update a table");
+    private final Counter unfinished =
+            counter("tidemark_table_unfinished_runs_total", "Runs that left work for the next one");
+    private final Counter holds = counter(
+            "tidemark_table_holds_total", "Times that retention or compaction of a partition waited for a table");
     private final Lock running = new ReentrantLock();
     private Optional<Opened> opened = Optional.empty();
     private volatile boolean isClosed;
@@ -65,10 +69,7 @@ final class LocalTables implements Job, AutoCloseable {
     }
 
     private static Counter counter(String name, String help) {
-        return Counter.builder()
-                .name("tidemark_table_" + name + "_total")
-                .help(help)
-                .build();
+        return Counter.builder().name(name).help(help).build();
     }
 
     void addMetricsTo(PrometheusRegistry registry) {

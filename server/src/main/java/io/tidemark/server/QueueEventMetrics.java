@@ -24,22 +24,20 @@ final class QueueEventMetrics implements QueueEvent.Listener {
     private final Map<QueueName, Map<QueueEvent, CounterDataPoint>> byQueue = new HashMap<>();
 
     QueueEventMetrics(PrometheusRegistry registry) {
-        acknowledged = counter("acknowledgements", "Records that workers have acknowledged")
+        acknowledged = counter("tidemark_queue_acknowledgements_total", "Records that workers have acknowledged")
                 .labelNames("group", "topic", "type")
                 .register(registry);
-        expired = counter("expired_locks", "Records whose lock has ended without an acknowledgement")
+        expired = counter(
+                        "tidemark_queue_expired_locks_total", "Records whose lock has ended without an acknowledgement")
                 .register(registry);
-        skipped = counter("skipped_offsets", "Offsets that were deleted before they were finished")
+        skipped = counter("tidemark_queue_skipped_offsets_total", "Offsets that were deleted before they were finished")
                 .register(registry);
-        deadLetters =
-                counter("dead_letters", "Records that became dead letters").register(registry);
+        deadLetters = counter("tidemark_queue_dead_letters_total", "Records that became dead letters")
+                .register(registry);
     }
 
     private static Counter.Builder counter(String name, String help) {
-        return Counter.builder()
-                .name("tidemark_queue_" + name + "_total")
-                .help(help)
-                .labelNames("group", "topic");
+        return Counter.builder().name(name).help(help).labelNames("group", "topic");
     }
 
     @Override

@@ -17,16 +17,15 @@ final class SubscriptionMetrics {
             .name("tidemark_subscription_lag_seconds")
             .help("The highest lag of a subscription that is not paused; NaN if it could not be measured")
             .build();
-    private final Counter failedCalls =
-            counter("failed_calls", "Calls of subscribers that failed or found no function");
-    private final Counter deadLetters = counter("dead_letters", "Records that became dead letters");
-    private final Counter skipped = counter("skipped_offsets", "Offsets that were deleted before their delivery");
+    private final Counter failedCalls = counter(
+            "tidemark_subscription_failed_calls_total", "Calls of subscribers that failed or found no function");
+    private final Counter deadLetters =
+            counter("tidemark_subscription_dead_letters_total", "Records that became dead letters");
+    private final Counter skipped =
+            counter("tidemark_subscription_skipped_offsets_total", "Offsets that were deleted before their delivery");
 
     private static Counter counter(String name, String help) {
-        return Counter.builder()
-                .name("tidemark_subscription_" + name + "_total")
-                .help(help)
-                .build();
+        return Counter.builder().name(name).help(help).build();
     }
 
     void addTo(PrometheusRegistry registry) {
