@@ -79,7 +79,8 @@ esac
 command -v terraform >/dev/null || fail "terraform is missing; 1.11 or later: https://developer.hashicorp.com/terraform/install"
 wait_for_endpoint
 echo "localstack: preparing Terraform; the first time, it may download the AWS provider"
-terraform -chdir=stack "${init[@]}" >/dev/null
+# The lock file of an earlier run can name a provider that stack/versions.tf does not allow.
+terraform -chdir=stack "${init[@]}" -upgrade >/dev/null
 remove_alarms
 
 if [ "$command" = destroy ]; then

@@ -20,6 +20,8 @@ deploy_and_check() {
     localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT" | tee deployed
     "$check" "$TIDEMARK_TEST_ENDPOINT" "$(sed -n '$s/^export TIDEMARK_URL=//p' deployed)"
 }
+# An earlier run can have chosen a provider that is too new for LocalStack.
+printf 'provider "registry.terraform.io/hashicorp/aws" {\n  version = "6.57.0"\n}\n' >localstack/stack/.terraform.lock.hcl
 deploy_and_check
 CHECKPOINT_DISABLE=1 terraform -chdir=localstack/stack output -raw api_execution_arn |
     grep -E '^arn:aws:execute-api:us-east-1:[0-9]{12}:\w+/live$'
