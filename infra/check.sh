@@ -30,14 +30,15 @@ trap 'rm -rf "$plan" "$project"' EXIT
 
 terraform fmt -check -diff -recursive . ../localstack/stack
 
-terraform -chdir=../localstack/stack "${init[@]}" >/dev/null
+terraform -chdir=../localstack/stack "${init[@]}" -upgrade >/dev/null
 terraform -chdir=../localstack/stack validate -no-color >/dev/null
 
 ./readme.py --check
 
-for versions in modules/tidemark/examples/*/versions.tf ../localstack/stack/versions.tf; do
+for versions in modules/tidemark/examples/*/versions.tf; do
     cmp modules/tidemark/versions.tf "$versions"
 done
+diff <(sed 's/< 7\.0/< 6.47/' modules/tidemark/versions.tf) <(grep -v '^ *#' ../localstack/stack/versions.tf)
 
 # Both stacks for emulators have the same endpoints. system-tests/deployments/run finds a service that is missing.
 endpoints() {
@@ -45,15 +46,21 @@ endpoints() {
 }
 diff <(endpoints emulator/provider_override.tf) <(endpoints ../localstack/stack/main.tf)
 
-# Functions must not start before their permissions, the table and the bucket exist.
 terraform -chdir=modules/tidemark "${init[@]}" >/dev/null
 terraform -chdir=modules/tidemark graph >"$plan"
-for first in aws_iam_role_policy.function aws_dynamodb_table.log aws_s3_bucket.log; do
-    grep -qF "\"aws_lambda_function.this\" -> \"$first\"" "$plan" || {
-        echo "infra: aws_lambda_function.this must depend on $first"
-        exit 1
-    }
-done
+require_dependencies() {
+    local first
+    for first in "${@:2}"; do
+        grep -qF "\"$1\" -> \"$first\"" "$plan" || {
+            echo "infra: $1 must depend on $first"
+            exit 1
+        }
+    done
+}
+# Functions must not start before their permissions, the table and the bucket exist. The graph leaves out a dependency that
+# follows from others, so the package stands for the bucket.
+require_dependencies aws_lambda_function.this aws_iam_role_policy.function aws_dynamodb_table.log aws_s3_object.package
+require_dependencies aws_s3_object.package aws_s3_bucket_{server_side_encryption_configuration,versioning}.log
 
 tests=()
 for file in modules/tidemark/tests/*.tftest.hcl; do

@@ -1,5 +1,5 @@
 # Stores the record batches. data/ has one object for each produce request, segments/ has the merged segments.
-# server/ has the archive of the optional server.
+# functions/ has the package of the functions, and server/ has the archive of the optional server.
 resource "aws_s3_bucket" "log" {
   bucket        = local.bucket_name
   force_destroy = var.bucket_force_destroy

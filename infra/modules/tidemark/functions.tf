@@ -204,10 +204,9 @@ resource "aws_lambda_function" "this" {
   architectures                  = [var.architecture]
   memory_size                    = var.memory_mb[each.key]
   timeout                        = each.value.timeout_s
-  filename                       = var.package_file
   source_code_hash               = var.package_file == null ? null : filebase64sha256(var.package_file)
-  s3_bucket                      = var.s3_bucket
-  s3_key                         = var.s3_key
+  s3_bucket                      = var.package_file == null ? var.s3_bucket : aws_s3_object.package[0].bucket
+  s3_key                         = var.package_file == null ? var.s3_key : aws_s3_object.package[0].key
   s3_object_version              = var.s3_object_version
   publish                        = true
   reserved_concurrent_executions = each.value.concurrency

@@ -249,6 +249,32 @@ run "helpers_can_only_invoke_maintenance" {
   }
 }
 
+run "package_file_is_uploaded_once" {
+  command = plan
+
+  assert {
+    condition     = aws_s3_object.package[*].key == ["functions/${filesha256(var.package_file)}.zip"]
+    error_message = "There must be one object, with the hash of the package in its key."
+  }
+
+  assert {
+    condition = alltrue([
+      for f in aws_lambda_function.this :
+      f.filename == null && f.s3_bucket == aws_s3_bucket.log.bucket && f.s3_key == aws_s3_object.package[0].key
+      && f.source_code_hash == filebase64sha256(var.package_file)
+    ])
+    error_message = "All functions must use that object, and must have its hash."
+  }
+
+  assert {
+    condition = (
+      aws_s3_object.package[0].tags == null
+      && length(aws_s3_object.package[0].override_provider[0].default_tags[0].tags) == 0
+    )
+    error_message = "The object must have no tags, because S3 allows only ten."
+  }
+}
+
 run "package_from_s3" {
   command = plan
 
@@ -266,6 +292,11 @@ run "package_from_s3" {
       && f.s3_object_version == "v1"
     ])
     error_message = "All functions must use the package in S3."
+  }
+
+  assert {
+    condition     = length(aws_s3_object.package) == 0
+    error_message = "The module must upload nothing."
   }
 }
 
