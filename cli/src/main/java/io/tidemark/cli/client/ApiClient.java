@@ -174,8 +174,8 @@ public final class ApiClient {
     public ApiReply relay(ApiCall call) {
         Answer answer = answerOf(retrier.sendOnce(request(root, call), ATTEMPT_TIME));
         if (!answer.isSuccess()
-                && (answer.status() == 401 || refusal(call, answer).isFromGateway())) {
-            throw refusal(call, answer);
+                && (answer.status() == 401 || refusal(root, call, answer).isFromGateway())) {
+            throw refusal(root, call, answer);
         }
         return ApiReply.json(answer.status(), Bytes.wrap(answer.body()))
                 .with(answer.user().map(name -> Map.of("tidemark-user", name)).orElse(Map.of()));
@@ -259,7 +259,8 @@ public final class ApiClient {
             return answer.body();
         }
         boolean isOutage = outcome.isTemporary() && (call.isRepeatable() || !outcome.mayHaveApplied());
-        throw isOutage ? new ApiOutage(refusal(call, answer)) : refusal(call, answer);
+        ApiRefusal refusal = refusal(prefix, call, answer);
+        throw isOutage ? new ApiOutage(refusal) : refusal;
     }
 
     private boolean isOverQuota(Answer answer) {
@@ -296,13 +297,14 @@ public final class ApiClient {
         }
     }
 
-    private ApiRefusal refusal(ApiCall call, Answer answer) {
+    private ApiRefusal refusal(String prefix, ApiCall call, Answer answer) {
         int status = answer.status();
         JsonNode error = errorIn(answer.body());
         String message = error.path("message").asText("");
         if (!error.has("error_code")) {
             message = base + " answered with status " + status
                     + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
+                    + (status == 403 ? " It has refused " + routeOf(prefix, call) + "." : "")
                     + gatewayAdvice(answer, message);
         }
         if (status == 401 && (error.has("error_code") || peer == Peer.OTHER_REGISTRY)) {
@@ -310,6 +312,11 @@ public final class ApiClient {
         }
         return new ApiRefusal(
                 status, error, message, () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));
+    }
+
+    /** Returns what an IAM policy must allow. The query is no part of that, and can have a user's data. */
+    private static String routeOf(String prefix, ApiCall call) {
+        return call.method() + " " + URI.create(prefix + call.path()).getRawPath();
     }
 
     private String gatewayAdvice(Answer answer, String message) {

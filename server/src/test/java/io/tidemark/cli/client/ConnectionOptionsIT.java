@@ -110,6 +110,22 @@ class ConnectionOptionsIT {
     }
 
     @Test
+    void forbiddenByTheGatewayNamesTheMethodAndThePathWithoutTheQuery() throws IOException {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), n -> Fate.FORWARD)) {
+            proxy.refuse(403, "Forbidden", request -> true);
+            ApiClient api = new ConnectionOptions().connect(Map.of("TIDEMARK_URL", proxy.url() + "/v3/clusters/local"));
+
+            assertThatThrownBy(() -> api.json(ApiCall.get("/topics/orders/records", Map.of("key", "ann"))))
+                    .hasMessageContaining(
+                            "403: Forbidden. It has refused GET /v3/clusters/local/topics/orders/records. Check");
+            assertThatThrownBy(() -> api.relay(ApiCall.delete("/subjects/orders")))
+                    .hasMessageContaining("It has refused DELETE /subjects/orders. ");
+            assertThatThrownBy(() -> new ConnectionOptions().connect(Map.of("TIDEMARK_URL", proxy.url())))
+                    .hasMessageContaining("It has refused GET /v3/clusters. ");
+        }
+    }
+
+    @Test
     @Nightly
     void lateFirstAnswerNamesTheTimeout() throws IOException {
         try (ServerSocket silent = listen()) {
