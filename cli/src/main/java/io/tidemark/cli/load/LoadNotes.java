@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import java.util.List;
@@ -37,7 +39,7 @@ final class LoadNotes {
         this.target = target;
         Optional<JsonNode> partition = api.find(PARTITION);
         if (partition.isEmpty()) {
-            api.createTopic(TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
+            createTopic(api);
         }
         long end = partition.map(found -> found.path("high_watermark").asLong()).orElse(0L);
         if (end >= 10 * SUMMARY_STEP) {
@@ -54,6 +56,19 @@ final class LoadNotes {
         }
         readNew();
         summarizeIfDue((end - offsetOfSummary) / 10);
+    }
+
+    private static void createTopic(ApiClient api) {
+        try {
+            api.createTopic(TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
+        } catch (ApiRefusal e) {
+            if (e.status() != 403 || !e.isFromGateway()) {
+                throw e;
+            }
+            throw new CommandFailure(e.getMessage() + " The topic " + TOPIC + " keeps the notes of all loads, and does"
+                    + " not exist yet. Someone who may create topics can run: tidemark topics create " + TOPIC
+                    + " --partitions 1 retention.ms=-1");
+        }
     }
 
     /** Returns what the notes say that were read so far. Later reads change the same object. */
