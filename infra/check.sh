@@ -34,6 +34,10 @@ terraform -chdir=../localstack/stack "${init[@]}" -upgrade >/dev/null
 terraform -chdir=../localstack/stack validate -no-color >/dev/null
 
 ./readme.py --check
+./policies.py --check
+
+echo "infra: modules/tidemark-access"
+terraform -chdir=modules/tidemark-access test -no-color
 
 for versions in modules/tidemark/examples/*/versions.tf; do
     cmp modules/tidemark/versions.tf "$versions"
@@ -94,8 +98,16 @@ if ! $full; then
     exit
 fi
 
-# Plan the example of the module's README in a project outside this repository.
+# Plan the example of the module's README in a project outside this repository, with the first one of docs/permissions.md.
 cp -R modules/tidemark "$project"
+mkdir -p "$project/infra/modules"
+cp -R modules/tidemark-access "$project/infra/modules"
+sed '1,/^```hcl$/d; /^```$/,$d' ../docs/permissions.md >"$project/billing.tf"
+cat >>"$project/billing.tf" <<'END'
+resource "aws_iam_role" "billing" {
+  assume_role_policy = "{}"
+}
+END
 cp modules/tidemark/tests/function.zip "$project"
 sed -n '/^```hcl$/,/^```$/{/^```/!p}' modules/tidemark/README.md >"$project/main.tf"
 cat >"$project/readme.tftest.hcl" <<'END'

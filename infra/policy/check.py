@@ -25,6 +25,9 @@ BOUNDED_PATTERNS = {
         r"arn:[a-z-]+:execute-api:[a-z0-9-]+:\d{12}:[a-z0-9]+/[\w$-]+/(GET|POST|PUT|DELETE)"
         r"/v3/clusters/[\w-]+/topics/[\w.-]+/partitions/\*/(records|offset)"
     ),
+    "reads of the partitions of one topic": (
+        r"arn:[a-z-]+:execute-api:[a-z0-9-]+:\d{12}:[a-z0-9]+/[\w$-]+/GET/v3/clusters/[\w-]+/topics/[\w.-]+/partitions/\*"
+    ),
 }
 
 # IAM accepts only the resource "*" for these actions, so they need a condition.

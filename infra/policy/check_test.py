@@ -37,6 +37,7 @@ class CheckTest(unittest.TestCase):
             "arn:aws:logs:eu-central-1:111122223333:log-group:*",
             "arn:aws:execute-api:eu-central-1:111122223333:a1b2c3d4e5/*",
             "arn:aws:execute-api:eu-central-1:111122223333:a1/$default/GET/v3/clusters/c/topics/*/partitions/*/records",
+            "arn:aws:execute-api:eu-central-1:111122223333:a1/$default/POST/v3/clusters/c/topics/t/partitions/*",
             "arn:aws:lambda:eu-central-1:111122223333:function:",
         ):
             self.assert_found_when_granted(f"wildcard in resource {arn}", Resource=[arn])

@@ -61,15 +61,16 @@ def report(source: str, problems: list[str]) -> None:
 
 
 def contract_of(tree: Path) -> Contract:
-    """Reads routes, flags, the Terraform module and the clients, and builds the jar."""
+    """Reads routes, flags, the Terraform modules and the clients, and builds the jar."""
     with command_line(tree) as run:
         commands = flags.read(lambda words: run(*words, "--help"))
-    module = sorted(tree.glob("infra/modules/tidemark/*.tf"))
     parts = [
         http_api.read((tree / "docs/openapi.yaml").read_text(encoding="utf-8")),
         commands,
-        terraform.read("\n".join(file.read_text(encoding="utf-8") for file in module)),
+        terraform.read(module(tree, "tidemark")),
     ]
+    if (tree / "infra/modules/tidemark-access").exists():
+        parts.append(terraform.read(module(tree, "tidemark-access")).within("tidemark-access"))
     if (tree / "clients").exists():
         parts += [
             client_api.read_python(sources(tree, "python/src/tidemark")),
@@ -84,6 +85,10 @@ def contract_of(tree: Path) -> Contract:
         whole.offers |= part.offers
         whole.demands |= part.demands
     return whole
+
+
+def module(tree: Path, name: str) -> str:
+    return "\n".join(file.read_text(encoding="utf-8") for file in sorted(tree.glob(f"infra/modules/{name}/*.tf")))
 
 
 def sources(tree: Path, folder: str) -> str:

@@ -221,6 +221,18 @@ class CompatibilityTest(unittest.TestCase):
             ],
         )
 
+    def test_module_for_policies(self) -> None:
+        self.check(
+            lambda text: terraform.read(text).within("tidemark-access"),
+            check.module(check.ROOT, "tidemark-access"),
+            [
+                ('variable "cluster_id"', 'variable "cluster"', "tidemark-access: input cluster_id\n"),
+                ("map(list(string))", "map(string)", "tidemark-access: input work[] has the type list"),
+                ("  default     = {}\n", "", "newly required: tidemark-access: input work"),
+                ('output "policy_json"', 'output "json"', "tidemark-access: output policy_json"),
+            ],
+        )
+
     def test_java_breaks_are_found(self) -> None:
         breaks = self.java_breaks(
             ("Tidemark", "public void restored() {}", ""),

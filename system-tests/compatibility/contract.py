@@ -12,6 +12,13 @@ class Contract:
     # What programs must provide, and the offer that they need it for. A later version adds none to an old offer.
     demands: dict[str, str] = field(default_factory=dict)
 
+    def within(self, part: str) -> Contract:
+        """Begins each line with the name of a part, so that an equal line of another part cannot stand for it."""
+        return Contract(
+            {f"{part}: {line}" for line in self.offers},
+            {f"{part}: {line}": f"{part}: {offer}" for line, offer in self.demands.items()},
+        )
+
     def broken_by(self, later: Contract) -> list[str]:
         lost = [f"gone or changed: {line}" for line in self.offers - later.offers]
         added = [

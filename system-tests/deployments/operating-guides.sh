@@ -115,8 +115,8 @@ curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{}' |
     grep '"failed":\[]' >/dev/null || fail "maintenance fails with the restored table"
 ./tidemark topics delete payments --yes --url "$api" >/dev/null
 ./tidemark topics delete shipments --yes --url "$api" >/dev/null
-run_page docs/operations.md
-AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' run_page docs/operations.md
+run_page docs/reference/permissions.md
+AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' run_page docs/reference/permissions.md
 AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' docs/examples/request.py POST "$(output api_url)/v3/clusters/local/offsets:list" \
     '{"partitions":[{"topic_name":"orders","partition_id":0,"timestamp":-1}]}' |
     grep '"offset":3,' >/dev/null || fail "request.py cannot sign a path with a colon"

@@ -43,6 +43,8 @@
         <include>infra/modules/tidemark/tables_permissions.json</include>
         <include>infra/modules/tidemark/examples/*/*.tf</include>
         <include>infra/modules/tidemark/scripts/*.sh</include>
+        <include>infra/modules/tidemark-access/*.tf</include>
+        <include>infra/modules/tidemark-access/README.md</include>
         <include>infra/offline.sh</include>
         <include>infra/policy/check.py</include>
         <include>localstack/README.md</include>

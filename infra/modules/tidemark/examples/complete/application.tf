@@ -2,37 +2,19 @@
 #
 # It can still disturb other programs: a write can name the transactional id of another program. That opens its transaction,
 # whose timeout fences the program. Callers that must not be able to do that need deployments of their own, or a server with ACLs.
-#
-# Paths contain the topic, so the policy can name it. Only the partition is a wildcard. offsets:list has its topics in the
-# body, so it cannot be allowed for one topic. Use GET …/offset instead, which looks up one partition.
-locals {
-  topic_arn_path = "/v3/clusters/${module.tidemark.cluster_id}/topics/${var.topic}"
+module "application_access" {
+  source = "../../../tidemark-access"
 
-  topic_requests = {
-    Produce  = ["POST${local.topic_arn_path}/records", "POST${local.topic_arn_path}/records:batch", "POST${local.topic_arn_path}/values"]
-    Batches  = ["POST${local.topic_arn_path}/partitions/*/records"]
-    Describe = ["GET${local.topic_arn_path}", "GET${local.topic_arn_path}/partitions"]
-    Lookup   = ["GET${local.topic_arn_path}/partitions/*/offset"]
-    Fetch    = ["GET${local.topic_arn_path}/partitions/*/records"]
-    Ranges   = ["GET${local.topic_arn_path}/records", "POST${local.topic_arn_path}/records:read", "GET${local.topic_arn_path}/histogram"]
-  }
+  api_execution_arn = module.tidemark.api_execution_arn
+  cluster_id        = module.tidemark.cluster_id
+  write             = [var.topic]
+  read              = [var.topic]
 }
 
 resource "aws_iam_policy" "application" {
   name        = "${var.name}-topic-${var.topic}-${var.region}"
   description = "Write, look up and read the topic ${var.topic}"
-
-  policy = jsonencode({
-    Version = "2012-10-17"
-    Statement = [
-      for sid, requests in local.topic_requests : {
-        Sid      = sid
-        Effect   = "Allow"
-        Action   = ["execute-api:Invoke"]
-        Resource = [for request in requests : "${module.tidemark.api_execution_arn}/${request}"]
-      }
-    ]
-  })
+  policy      = module.application_access.policy_json
 }
 
 resource "aws_iam_role" "application" {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.api.route.RouteTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,22 +15,56 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks which routes the IAM resources in the manual and the examples allow. As in IAM, a star matches any text. */
+/**
+ * Checks which requests the IAM policies of the manual allow. The module tidemark-access has generated them, and
+ * infra/check.sh fails if they are not current. As in IAM, a star matches any text.
+ */
 class CallerPoliciesTest {
     private static final Path ROOT = Path.of("..");
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String REFERENCE = "docs/reference/permissions.md";
+
+    /** Names that are the allowed ones, begin or end like them, or look like another part of a path. */
+    private static final Map<String, List<String>> NAMES = Map.of(
+            "cluster_id", List.of("tidemark", "tidemark2"),
+            "topic_name",
+                    List.of(
+                            "orders",
+                            "orders2",
+                            "my-orders",
+                            "orders.dead",
+                            "orders.billing.dead",
+                            "jobs",
+                            "jobs2",
+                            "dlq.packers",
+                            "tidemark-loads"),
+            "group_id", List.of("packers", "packers2", "orders", "records", "a.dead"),
+            "subscription_name", List.of("records", "a.dead"),
+            "partition_id", List.of("0", "12"),
+            "name", List.of("tidemark.key.index", "retention.ms"),
+            "subject", List.of("orders", "v3/clusters/tidemark/topics/orders/records"));
+
+    private static final List<Request> REQUESTS = RouteTable.ON_LAMBDA.stream()
+            .flatMap(route -> withEachName(new Request(
+                    route.operationId(), route.method() + route.path().text())))
+            .toList();
 
     private static final Set<String> WRITE =
-            Set.of("getTopic", "produceRecords", "produceRecordsBatch", "produceValue", "produceBatch");
-    private static final Set<String> READ = Set.of(
+            on("orders", "getTopic", "produceRecords", "produceRecordsBatch", "produceValue", "produceBatch");
+    private static final Set<String> READ = on(
+            "orders",
             "getTopic",
+            "listTopicConfigs",
+            "getTopicConfig",
             "listPartitions",
+            "getPartition",
             "listRecords",
             "readRecords",
             "getHistogram",
@@ -40,55 +75,137 @@ class CallerPoliciesTest {
     private static final Pattern RESOURCE =
             Pattern.compile("(?:execution_arn[})]|:execute-api:[^/\\s]+/[^/\\s]+)/((?:[A-Z]+|\\*)[^\"`\\s]*)");
 
-    /** Finds a pattern in a sentence, such as `POST …/records*`. */
-    private static final Pattern IN_SENTENCE = Pattern.compile("`([A-Z]+) …(/[^`\\s]*\\*[^`\\s]*)`");
+    /** @param meaning the operation, and then the topic and the group that it acts on */
+    private record Request(String meaning, String methodAndPath) {}
 
     @Test
-    void policiesOfTheManualAllowExactlyWritingAndReading() throws IOException {
-        Map<String, Set<String>> allowed = new TreeMap<>();
-        for (MatchResult block : Pattern.compile("(?s)```json\n([^`]*execute-api:Invoke[^`]*)```")
-                .matcher(Files.readString(ROOT.resolve("docs/operations.md")))
+    void manualHasOnePolicyForEachJob() throws IOException {
+        assertThat(policies()).containsOnlyKeys("Write", "Read", "Work", "Erase", "Load");
+    }
+
+    @Test
+    void writeAndReadAllowNoDeletionNoChangeOfConfigsAndNoOtherTopic() throws IOException {
+        assertThat(allowedBy("Write")).isEqualTo(WRITE);
+        assertThat(allowedBy("Read")).isEqualTo(READ);
+    }
+
+    @Test
+    void workAllowsOnlyTheDeliveriesOfOneQueue() throws IOException {
+        assertThat(allowedBy("Work"))
+                .isEqualTo(on("jobs packers", "getQueue", "receiveDeliveries", "acknowledgeDeliveries"));
+    }
+
+    @Test
+    void eraseOnlyDescribesWhatBelongsToOtherTopics() throws IOException {
+        Set<String> expected = new TreeSet<>(READ);
+        expected.addAll(on("orders", "eraseKey", "produceRecords", "getTable", "listSubscriptions"));
+        NAMES.getOrDefault("group_id", List.of()).forEach(group -> expected.add("getQueue orders " + group));
+        expected.addAll(List.of("listQueues", "getTopic orders.billing.dead"));
+        // The manual names these: the star of the dead letters also matches a queue or a subscription with this end.
+        for (String topic : List.of("orders.dead", "orders.billing.dead")) {
+            expected.addAll(List.of("getQueue " + topic + " a.dead", "getSubscription " + topic));
+        }
+
+        assertThat(allowedBy("Erase")).isEqualTo(expected);
+    }
+
+    @Test
+    void loadAlsoAllowsItsNotesProducerIdsAndReadingSchemas() throws IOException {
+        Set<String> expected = new TreeSet<>(READ);
+        expected.addAll(WRITE);
+        expected.addAll(on("tidemark-loads", "getPartition", "listRecords", "fetchRecords", "produceBatch"));
+        expected.addAll(List.of("initProducer", "getSubjectVersion", "getSubjectVersionText", "listReferrers"));
+        expected.addAll(List.of("getSchema", "getSchemaText", "listSubjectsOfSchema", "listVersionsOfSchema"));
+
+        assertThat(allowedBy("Load")).isEqualTo(expected);
+    }
+
+    @Test
+    void otherPagesAndExamplesHaveNoPolicyThatIsCopiedByHand() throws IOException {
+        Map<String, List<String>> routes = new TreeMap<>();
+        for (Path file : manualAndExamples()) {
+            routes.put(
+                    ROOT.relativize(file).toString().replace('\\', '/'),
+                    patternsIn(Files.readString(file))
+                            .map(pattern -> pattern.replaceFirst("/v3/clusters/[^/]+", ""))
+                            .toList());
+        }
+        routes.values().removeIf(List::isEmpty);
+        routes.remove(REFERENCE);
+
+        // These two are targets of EventBridge.
+        List<String> target = List.of("POST/topics/alerts/values");
+        assertThat(routes).isEqualTo(Map.of("docs/sources.md", target, "localstack/README.md", target));
+    }
+
+    @Test
+    void starsOfWhichTheManualWarnsAllowMore() {
+        assertThat(matches("POST/v3/clusters/tidemark/topics/orders/records*"))
+                .contains("deleteRecords orders")
+                .doesNotContain("eraseKey orders");
+        assertThat(matches("*/v3/clusters/tidemark/topics/orders*"))
+                .contains("deleteTopic orders", "deleteTopic orders2");
+    }
+
+    private static Set<String> on(String target, String... operations) {
+        return Stream.of(operations).map(operation -> operation + " " + target).collect(Collectors.toSet());
+    }
+
+    private static Stream<Request> withEachName(Request request) {
+        Matcher variable = Pattern.compile("\\{(\\w+)}").matcher(request.methodAndPath());
+        if (!variable.find()) {
+            return Stream.of(request);
+        }
+        String kind = variable.group(1);
+        return NAMES.getOrDefault(kind, List.of("1")).stream().flatMap(name -> {
+            boolean isTarget = kind.equals("topic_name") || kind.equals("group_id") || name.equals("tidemark2");
+            return withEachName(new Request(
+                    request.meaning() + (isTarget ? " " + name : ""),
+                    request.methodAndPath().replace("{" + kind + "}", name)));
+        });
+    }
+
+    /** Returns the resources of each policy by its Sid. */
+    private static Map<String, String> policies() throws IOException {
+        Map<String, String> policies = new TreeMap<>();
+        for (MatchResult block : Pattern.compile("```json\n([^`]*)```")
+                .matcher(Files.readString(ROOT.resolve(REFERENCE)))
                 .results()
                 .toList()) {
-            JsonNode statement = JSON.readTree(block.group(1)).at("/Statement/0");
-            allowed.put(
-                    statement.path("Sid").asText(),
-                    allowedBy(statement.path("Resource").toString()));
+            for (JsonNode statement :
+                    new ObjectMapper().readTree(block.group(1)).path("Statement")) {
+                policies.merge(
+                        statement.path("Sid").asText(),
+                        statement.path("Resource").toString(),
+                        String::concat);
+            }
         }
-
-        assertThat(allowed).isEqualTo(Map.of("Write", WRITE, "Read", READ));
+        return policies;
     }
 
-    @Test
-    void eachPatternOfTheManualAndTheExamplesAllowsOnlyWhatItsTextSays() throws IOException {
-        Map<String, Set<String>> allowed = new TreeMap<>();
-        for (Path file : manualAndExamples()) {
-            allowed.put(ROOT.relativize(file).toString().replace('\\', '/'), allowedBy(Files.readString(file)));
-        }
-        allowed.values().removeIf(Set::isEmpty);
-
-        Set<String> both = Stream.concat(WRITE.stream(), READ.stream()).collect(Collectors.toSet());
-        assertThat(allowed)
-                .isEqualTo(Map.of(
-                        "docs/erasing.md",
-                                Set.of(
-                                        "listTopicConfigs",
-                                        "getPartition",
-                                        "getPartitionOffset",
-                                        "fetchRecords",
-                                        "eraseKey"),
-                        "docs/operations.md", both,
-                        "docs/queues.md", Set.of("receiveDeliveries", "acknowledgeDeliveries"),
-                        "docs/sources.md", Set.of("produceValue"),
-                        "infra/modules/tidemark/examples/complete/application.tf", both,
-                        "localstack/README.md", Set.of("produceValue")));
+    private static Set<String> allowedBy(String sid) throws IOException {
+        Set<String> allowed = new TreeSet<>();
+        patternsIn(policies().getOrDefault(sid, "")).forEach(pattern -> {
+            List<String> matched = matches(pattern);
+            assertThat(matched).as("the routes of %s", pattern).isNotEmpty();
+            allowed.addAll(matched);
+        });
+        return allowed;
     }
 
-    @Test
-    void starsOfWhichTheManualWarnsAllowMore() throws IOException {
-        assertThat(allowedBy("`POST …/records*`")).contains("deleteRecords").doesNotContain("eraseKey");
-        assertThat(allowedBy("execution_arn}/*/v3/clusters/c/topics/orders*"))
-                .contains("deleteTopic", "deleteTopic of another topic");
+    private static Stream<String> patternsIn(String text) {
+        return RESOURCE.matcher(text).results().map(match -> match.group(1));
+    }
+
+    private static List<String> matches(String pattern) {
+        Predicate<String> matches = Pattern.compile(Arrays.stream(pattern.split("\\*", -1))
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining(".*")))
+                .asMatchPredicate();
+        return REQUESTS.stream()
+                .filter(request -> matches.test(request.methodAndPath()))
+                .map(Request::meaning)
+                .toList();
     }
 
     private static List<Path> manualAndExamples() throws IOException {
@@ -102,47 +219,5 @@ class CallerPoliciesTest {
             }
         }
         return files;
-    }
-
-    /** Returns the operations that the patterns in a text allow. Each pattern must match a route. */
-    private static Set<String> allowedBy(String text) throws IOException {
-        String plain = text.replace("${local.topic_arn_path}", "/v3/clusters/c/topics/orders")
-                .replaceAll("(?<=\")(?=(?:[A-Z]+|\\*)/v3/)", "execution_arn}/");
-        List<String> patterns = Stream.concat(
-                        RESOURCE.matcher(plain).results().map(match -> match.group(1)),
-                        IN_SENTENCE
-                                .matcher(plain)
-                                .results()
-                                .map(match -> match.group(1) + "/v3/clusters/c/topics/orders" + match.group(2)))
-                .toList();
-        Set<String> operations = new TreeSet<>();
-        for (String pattern : patterns) {
-            List<String> matched = matches(pattern);
-            assertThat(matched).as("the routes of %s", pattern).isNotEmpty();
-            operations.addAll(matched);
-        }
-        return operations;
-    }
-
-    private static List<String> matches(String pattern) throws IOException {
-        String withOwnNames = pattern.replaceFirst("/clusters/[^/*]+", "/clusters/cluster_id")
-                .replaceFirst("/topics/[^/*]+", "/topics/topic_name")
-                .replaceFirst("/queues/[^/*]+", "/queues/group_id");
-        String regex =
-                Arrays.stream(withOwnNames.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
-        List<String> operations = new ArrayList<>();
-        for (JsonNode route :
-                JSON.readTree(ROOT.resolve("infra/modules/tidemark/routes.json").toFile())) {
-            String request =
-                    route.path("method").asText() + route.path("path").asText().replaceAll("[{}]", "");
-            if (request.matches(regex)) {
-                operations.add(route.path("operation").asText());
-            }
-            if (request.contains("topic_name")
-                    && request.replace("topic_name", "topic_name2").matches(regex)) {
-                operations.add(route.path("operation").asText() + " of another topic");
-            }
-        }
-        return operations;
     }
 }

@@ -1,0 +1,64 @@
+# The routes of each job. The policies in docs/reference/permissions.md are generated from this table, and
+# system-tests/caller-policies/run finds a route that is missing or needless.
+#
+# In IAM, a star also matches "/" and ":". So a star must follow the slash after the topic's name, and a route with the
+# method POST must not end with one. The exceptions have a comment.
+locals {
+  cluster = "v3/clusters/${var.cluster_id}"
+  topic   = "${local.cluster}/topics/{topic}"
+  queue   = "${local.topic}/queues/{group}"
+  notes   = "${local.cluster}/topics/tidemark-loads"
+
+  write = [
+    "GET/${local.topic}",
+    "POST/${local.topic}/records",
+    "POST/${local.topic}/records:batch",
+    "POST/${local.topic}/values",
+    "POST/${local.topic}/partitions/*/records",
+  ]
+
+  read = [
+    "GET/${local.topic}",
+    "GET/${local.topic}/records",
+    "POST/${local.topic}/records:read",
+    "GET/${local.topic}/histogram",
+    "GET/${local.topic}/partitions",
+    # One partition, its offsets, and its records.
+    "GET/${local.topic}/partitions/*",
+    "GET/${local.topic}/configs",
+    # A slow read by key says whether the topic lacks an index.
+    "GET/${local.topic}/configs/tidemark.key.index",
+  ]
+
+  work = [
+    "POST/${local.queue}/deliveries:receive",
+    "POST/${local.queue}/deliveries:acknowledge",
+    # The clients find the topic of the dead letters here.
+    "GET/${local.queue}",
+  ]
+
+  erase = concat(local.read, [
+    "POST/${local.topic}/keys:erase",
+    # The tombstone of a compacted topic is an ordinary record.
+    "POST/${local.topic}/records",
+    # The command names the copies that stay: the table, and the dead letters of queues and subscriptions.
+    "GET/${local.topic}/table",
+    "GET/${local.cluster}/queues",
+    "GET/${local.topic}/queues/*",
+    "GET/${local.topic}/subscriptions",
+    # This star stands for the name of a subscription. No path that ends with ".dead" returns a record.
+    "GET/${local.topic}.*.dead",
+  ])
+
+  load = concat(local.write, local.read, [
+    "POST/${local.cluster}/producers",
+    # The notes of all loads.
+    "GET/${local.notes}/records",
+    "GET/${local.notes}/partitions/0",
+    "GET/${local.notes}/partitions/0/records",
+    "POST/${local.notes}/partitions/0/records",
+    # The command encodes records itself, and a schema can refer to any subject.
+    "GET/subjects/*/versions/*",
+    "GET/schemas/ids/*",
+  ])
+}
