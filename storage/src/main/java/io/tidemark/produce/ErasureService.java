@@ -3,6 +3,7 @@ package io.tidemark.produce;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.partition.PartitionErrorConverter;
@@ -80,21 +81,22 @@ public record ErasureService(
         // A new topic of the same name must not get the tombstone, because the order goes to this one.
         return records.produce(request.within(deadline), found.topic()).get(0).then(stored -> {
             appendListener.accept(partition);
-            return store(found, new Order(stored.offset(), stored.timestampMs(), 0, stored.timestampMs()));
+            return announceAndStore(found, new Order(stored.offset(), stored.timestampMs(), 0, stored.timestampMs()));
         });
     }
 
     /** The head comes first: maintenance reads the orders, and the sweep deletes early, only if it has {@code erased}. */
+    private ResultOrError<Long> announceAndStore(ResolvedPartition found, Order order) {
+        return ConflictRetry.run(environment, MAX_ATTEMPTS, () -> raiseErased(found, order.offset() + 1))
+                .orElseGet(ErasureService::contested)
+                .then(raised -> store(found, order));
+    }
+
     private ResultOrError<Long> store(ResolvedPartition found, Order order) {
         PartitionId id = found.id();
-        Optional<ErasureOrders> stored =
-                ConflictRetry.succeeds(environment, MAX_ATTEMPTS, () -> raiseErased(id, order.offset() + 1))
-                        ? ErasureOrders.update(heads.items(), id, environment, old -> add(old, order))
-                        : Optional.empty();
+        Optional<ErasureOrders> stored = ErasureOrders.update(heads.items(), id, environment, old -> add(old, order));
         if (stored.isEmpty()) {
-            return ResultOrError.failure(
-                    KafkaError.REQUEST_TIMED_OUT,
-                    "The tombstone has no order, because other requests kept changing the partition. Send the request again.");
+            return contested();
         }
         if (!stored.get().orders().contains(order)) {
             return full();
@@ -105,11 +107,21 @@ public record ErasureService(
         return ResultOrError.of(order.offset());
     }
 
-    private boolean raiseErased(PartitionId partition, long end) {
-        return heads.read(partition)
-                .filter(head -> head.offsets().erased() >= end
-                        || heads.update(partition, head.raiseErased(end)) instanceof ConditionalWriteResult.Applied)
-                .isPresent();
+    /** Returns empty after a conflict. */
+    private Optional<ResultOrError<Long>> raiseErased(ResolvedPartition found, long end) {
+        Optional<PartitionHead> head = heads.read(found.id());
+        if (head.isEmpty()) {
+            return Optional.of(ResultOrError.failure(partitions.missingHead(found.topic())));
+        }
+        boolean isRaised = head.get().offsets().erased() >= end
+                || heads.update(found.id(), head.get().raiseErased(end)) instanceof ConditionalWriteResult.Applied;
+        return isRaised ? Optional.of(ResultOrError.of(end)) : Optional.empty();
+    }
+
+    private static ResultOrError<Long> contested() {
+        return ResultOrError.failure(
+                KafkaError.REQUEST_TIMED_OUT,
+                "The tombstone has no order, because other requests kept changing the partition. Send the request again.");
     }
 
     private static ErasureOrders add(ErasureOrders old, Order order) {

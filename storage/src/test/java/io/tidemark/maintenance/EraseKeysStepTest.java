@@ -14,6 +14,7 @@ import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TimeIndexEntry;
@@ -557,6 +558,28 @@ final class EraseKeysStepTest {
                                 .toList()));
 
         assertThat(order(calls)).asString().contains("2000 unfinished erasures");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, UNKNOWN_TOPIC_OR_PARTITION", "false, KAFKA_STORAGE_ERROR"})
+    void orderSaysAtOnceWhyTheHeadIsGoneAfterTheTombstone(boolean isDeleted, String error) {
+        ItemKey head = PartitionHead.key(log.partition);
+        FaultInjector calls = new FaultInjector();
+        AtomicInteger callsUntilLoss = new AtomicInteger();
+        calls.afterEach(call -> {
+            if (call.isHeadUpdate() && callsUntilLoss.compareAndSet(0, calls.count())) {
+                if (isDeleted) {
+                    log.process().topics().delete(ORDERS.topic());
+                }
+                log.items().delete(head, List.of());
+            }
+        });
+
+        assertThat(order(calls)).asString().contains(error).doesNotContain("other requests");
+        assertThat(calls.calls().stream().skip(callsUntilLoss.get()))
+                .filteredOn(call -> call.isFor(head))
+                .hasSize(1);
+        assertThat(states()).isEmpty();
     }
 
     /** Maintenance looks for orders only if the head announces them. */
