@@ -17,6 +17,7 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -196,15 +197,20 @@ final class PartitionRepair {
     private void leaveIndexesToMaintenance() {
         ItemStore items = stores.items();
         items.delete(PlacesCursor.key(partition), List.of());
-        KeyFileList keys = KeyFileList.read(items, partition);
-        List<KeyFile> files =
-                keys.files().stream().filter(file -> !file.isGap()).toList();
-        if (files.size() < keys.files().size()) {
-            new KeyFileList(keys.topic(), keys.merged(), files, keys.stored()).write(items, partition);
-        }
+        require(ConflictRetry.succeeds(stores.environment(), MAX_CONFLICTS, this::removeGapsOfKeyIndex));
         PartitionMaintenanceTask due = PartitionMaintenanceTask.exactly(
                 plan.topic().name(), partition, stores.environment().clock().instant());
         items.put(due.key(), due.encode(), List.of());
+    }
+
+    private boolean removeGapsOfKeyIndex() {
+        KeyFileList keys = KeyFileList.read(stores.items(), partition);
+        List<KeyFile> files =
+                keys.files().stream().filter(file -> !file.isGap()).toList();
+        return files.size() == keys.files().size()
+                || new KeyFileList(keys.topic(), keys.merged(), files, keys.stored())
+                        .write(stores.items(), partition)
+                        .isPresent();
     }
 
     /** A process that was suspended for a day must not commit an object that the sweep has deleted meanwhile. */

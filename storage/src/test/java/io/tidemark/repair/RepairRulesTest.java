@@ -3,6 +3,8 @@ package io.tidemark.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.layout.KeyFile;
+import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.UnfinishedCopy;
@@ -93,6 +95,27 @@ final class RepairRulesTest {
         assertThatThrownBy(() -> log.plans(old))
                 .isInstanceOf(RepairException.class)
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void gapLeavesTheKeyIndexAlsoIfAnotherProcessChangesItsListMeanwhile() {
+        for (String key : List.of("k1", "k2")) {
+            live.append(10, key);
+            live.merge();
+        }
+        live.lose(1);
+        live.run(StoreInterceptor.NONE, MaintenanceStepName.INDEX_KEYS);
+        KeyFileList old = KeyFileList.read(live.env.items(), live.partition);
+        List<KeyFile> gaps = old.files().stream().filter(KeyFile::isGap).toList();
+        assertThat(gaps).isNotEmpty().hasSizeLessThan(old.files().size());
+
+        repair(new FaultInjector()
+                .beforeFirst(
+                        call -> call.isWrite() && call.isFor(KeyFileList.key(live.partition)),
+                        () -> new KeyFileList(old.topic(), old.merged(), gaps, old.stored())
+                                .write(live.env.items(), live.partition)));
+
+        assertThat(KeyFileList.read(live.env.items(), live.partition).files()).isEmpty();
     }
 
     @Test
