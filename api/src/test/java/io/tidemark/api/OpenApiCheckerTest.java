@@ -62,6 +62,15 @@ class OpenApiCheckerTest {
         }
     }
 
+    /** {@code RequestBodiesIT} compares the other bodies, on a server. */
+    @Test
+    void bodyOfAReadHasTheParametersOfItsQuery() {
+        JsonNode body = description.operation("readRecords").node().at("/requestBody/content/application~1json/schema");
+
+        assertThat(names(description.resolve(body).path("properties")))
+                .containsExactlyInAnyOrderElementsOf(RouteTable.RANGE_PARAMETERS);
+    }
+
     @Test
     void openApiSpecHasNoBrokenReferences() {
         List<JsonNode> references = description.document().findValues("$ref");

@@ -72,29 +72,27 @@ public final class RouteTable {
 
     private static final String NAMESPACE = ICEBERG + "/namespaces/{namespace}";
 
-    /** The parameters for reading a time range, in a query or in a body. */
-    public static final List<String> RANGE_PARAMETERS = List.of(
+    /** The parameters that select records and divide the work, in a read of a time range and in a histogram. */
+    private static final List<String> SELECTION = List.of(
             "from",
             "to",
-            "limit",
+            "partition",
+            "isolation_level",
             "contains",
             "search",
             "search_in",
             "ignore_case",
-            "order",
-            "isolation_level",
-            "page_token",
-            "partition",
-            "follow",
-            "key_format",
-            "value_format",
             "key",
             "exact_key",
             "filters",
             "decimal_mark",
-            "max_wait_ms",
-            "max_bytes",
+            "limit",
+            "page_token",
             "split_bytes");
+
+    /** The parameters for reading a time range, in a query or in a body. */
+    public static final List<String> RANGE_PARAMETERS =
+            selectionAnd("order", "follow", "key_format", "value_format", "max_wait_ms", "max_bytes");
 
     private static final List<Route> OF_THE_LOG = List.of(
             onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords", WRITE_TOPIC)
@@ -131,25 +129,7 @@ public final class RouteTable {
                     .answers(JSON, OCTETS)
                     .with(LARGE),
             onBothHosts("GET", TOPIC + "/histogram", FETCH, "getHistogram", READ_TOPIC)
-                    .query(
-                            "from",
-                            "to",
-                            "buckets",
-                            "by",
-                            "zone",
-                            "isolation_level",
-                            "partition",
-                            "search",
-                            "search_in",
-                            "ignore_case",
-                            "contains",
-                            "key",
-                            "exact_key",
-                            "filters",
-                            "decimal_mark",
-                            "page_token",
-                            "split_bytes",
-                            "limit")
+                    .query(selectionAnd("buckets", "by", "zone").toArray(String[]::new))
                     .with(LARGE),
             onBothHosts("GET", PARTITION + "/offset", LOOKUP, "getPartitionOffset", DESCRIBE_TOPIC)
                     .query("offset_type", "timestamp", "isolation_level", "include_timestamps"),
@@ -294,6 +274,10 @@ public final class RouteTable {
             ALL.stream().filter(route -> !route.isServerOnly()).toList();
 
     private RouteTable() {}
+
+    private static List<String> selectionAnd(String... more) {
+        return Stream.concat(SELECTION.stream(), Stream.of(more)).toList();
+    }
 
     /**
      * Returns those of {@code routes} that match a path. There can be several, because each HTTP method has its own
