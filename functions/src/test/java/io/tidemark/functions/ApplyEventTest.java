@@ -125,6 +125,7 @@ final class ApplyEventTest {
             'configs':{'retention.bytes':0}              | lower_retention
             'configs':{'tidemark.table.retention.ms':86400000} | lower_retention
             'configs':{'tidemark.table.max.hold.ms':0}   | lower_retention
+            'configs':{'delete.retention.ms':0}          | lower_retention
             'configs':{'cleanup.policy':'delete,compact'} | other_cleanup_policy
             """)
     void riskyChangeNeedsItsConsent(String fields, String consent) {

@@ -18,8 +18,16 @@ public enum GroupConfigKey {
     CONSUMER_ASSIGNMENT_INTERVAL("consumer.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
     CONSUMER_HEARTBEAT_INTERVAL("consumer.heartbeat.interval.ms", Limits.HEARTBEAT_INTERVAL, "5000"),
     CONSUMER_SESSION_TIMEOUT("consumer.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000"),
-    DEAD_LETTER_COPY("errors.deadletterqueue.copy.record.enable", new Flag(), "false"),
-    DEAD_LETTER_TOPIC("errors.deadletterqueue.topic.name", new DeadLetterTopicName(), ""),
+    DEAD_LETTER_COPY(
+            "errors.deadletterqueue.copy.record.enable",
+            new Flag(),
+            "false",
+            "Whether a dead letter has the key and the value of its record."),
+    DEAD_LETTER_TOPIC(
+            "errors.deadletterqueue.topic.name",
+            new DeadLetterTopicName(),
+            "",
+            "The topic for the records that the queues of the group give up."),
     SHARE_ASSIGNMENT_INTERVAL("share.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
     SHARE_AUTO_OFFSET_RESET("share.auto.offset.reset", new StartRule(), "latest"),
     SHARE_DELIVERY_COUNT_LIMIT("share.delivery.count.limit", new WholeNumber(2, 10), "5"),
@@ -36,7 +44,11 @@ public enum GroupConfigKey {
             "streams.initial.rebalance.delay.ms", new WholeNumber(0, Integer.MAX_VALUE), "3000"),
     STREAMS_STANDBY_REPLICAS("streams.num.standby.replicas", new WholeNumber(0, 2), "0"),
     STREAMS_SESSION_TIMEOUT("streams.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000"),
-    RETRY_BACKOFF("tidemark.retry.backoff.ms", Limits.RETRY_BACKOFF, "0");
+    RETRY_BACKOFF(
+            "tidemark.retry.backoff.ms",
+            Limits.RETRY_BACKOFF,
+            "0",
+            "How long a record waits after its first failed delivery. The wait doubles with each further one.");
 
     private final String configName;
 
@@ -44,6 +56,7 @@ public enum GroupConfigKey {
     private final ConfigType type;
 
     private final String defaultValue;
+    private final String description;
 
     /** The limits that several configs or requests have in common. */
     public static final class Limits {
@@ -60,6 +73,12 @@ public enum GroupConfigKey {
     }
 
     GroupConfigKey(String configName, ConfigType type, String defaultValue) {
+        this(configName, type, defaultValue, "");
+    }
+
+    /** Defines a config that Kafka 4.3 does not have: one of our own, or one of dead letters (KIP-1191). */
+    GroupConfigKey(String configName, ConfigType type, String defaultValue, String description) {
+        this.description = description;
         this.configName = configName;
         this.type = type;
         this.defaultValue = defaultValue;
@@ -79,12 +98,16 @@ public enum GroupConfigKey {
         return defaultValue;
     }
 
-    /** Returns false for our own config, and for those of dead letters (KIP-1191), which Kafka 4.3 does not have yet. */
-    public boolean isKnownToKafka() {
-        return this != DEAD_LETTER_COPY && this != DEAD_LETTER_TOPIC && this != RETRY_BACKOFF;
+    /** Returns empty for a config that Kafka has, because Kafka describes it. */
+    public Optional<String> description() {
+        return Optional.of(description).filter(text -> !text.isEmpty());
     }
 
-    ConfigType type() {
+    public boolean isKnownToKafka() {
+        return description.isEmpty();
+    }
+
+    public ConfigType type() {
         return type;
     }
 }

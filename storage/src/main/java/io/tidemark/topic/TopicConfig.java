@@ -174,7 +174,7 @@ public final class TopicConfig {
      */
     public List<DescribedTopicConfig> described() {
         return TopicConfigKeys.all().stream()
-                .filter(key -> !TopicConfigKeys.OWN.contains(key) || overrides.containsKey(key.name()))
+                .filter(key -> key.isKnownToKafka() || overrides.containsKey(key.name()))
                 .map(this::describe)
                 .toList();
     }
@@ -384,7 +384,7 @@ public final class TopicConfig {
         ConfigValueSource source = overrides.containsKey(key.name())
                 ? ConfigValueSource.DYNAMIC_TOPIC_CONFIG
                 : ConfigValueSource.DEFAULT_CONFIG;
-        return new DescribedTopicConfig(key.name(), value(key), source, key.hasEffect());
+        return new DescribedTopicConfig(key.name(), value(key), source, key.effect() != TopicConfigKey.Effect.NONE);
     }
 
     private static ResultOrError<String> normalize(String name, String given) {

@@ -1,8 +1,5 @@
 package io.tidemark.topic;
 
-import static java.util.function.Function.identity;
-import static java.util.stream.Collectors.toUnmodifiableMap;
-
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.TimestampType;
 import io.tidemark.topic.ConfigType.Choice;
@@ -13,12 +10,13 @@ import io.tidemark.topic.ConfigType.Ratio;
 import io.tidemark.topic.ConfigType.Replicas;
 import io.tidemark.topic.ConfigType.WholeNumber;
 import io.tidemark.topic.ConfigType.WholeNumberOr;
+import io.tidemark.topic.TopicConfigKey.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeMap;
 
 /**
  * The topic configs of Apache Kafka 4.3 with their default values, and those of Tidemark. Clients can set the configs
@@ -27,10 +25,10 @@ import java.util.stream.Stream;
  * <p>Kafka defines them in {@code org.apache.kafka.storage.internals.log.LogConfig}. The config
  * {@code internal.segment.bytes} is left out, because Kafka uses it only in its own tests.
  */
-final class TopicConfigKeys {
+public final class TopicConfigKeys {
     static final String PRODUCER_COMPRESSION = "producer";
 
-    private static final List<TopicConfigKey> DEFINED = new ArrayList<>();
+    private static final Map<String, TopicConfigKey> BY_NAME = new TreeMap<>();
 
     static final TopicConfigKey CLEANUP_POLICY =
             active("cleanup.policy", new Choices(Set.of("compact", "delete")), "delete");
@@ -40,7 +38,8 @@ final class TopicConfigKeys {
     static final TopicConfigKey COMPRESSION_TYPE = active("compression.type", compressionTypes(), PRODUCER_COMPRESSION);
     static final TopicConfigKey COMPRESSION_ZSTD_LEVEL =
             active("compression.zstd.level", new WholeNumber(-131_072, 22), "3");
-    static final TopicConfigKey DELETE_RETENTION_MS = active("delete.retention.ms", WholeNumber.int64(0), "86400000");
+    static final TopicConfigKey DELETE_RETENTION_MS =
+            retention("delete.retention.ms", WholeNumber.int64(0), "86400000");
     static final TopicConfigKey MAX_COMPACTION_LAG_MS =
             active("max.compaction.lag.ms", WholeNumber.int64(1), Long.toString(Long.MAX_VALUE));
     static final TopicConfigKey MAX_MESSAGE_BYTES = active("max.message.bytes", WholeNumber.int32(0), "1048588");
@@ -53,11 +52,11 @@ final class TopicConfigKeys {
             new Choice(List.of(TimestampType.CREATE_TIME.configValue(), TimestampType.LOG_APPEND_TIME.configValue())),
             TimestampType.CREATE_TIME.configValue());
     static final TopicConfigKey MIN_CLEANABLE_DIRTY_RATIO = active("min.cleanable.dirty.ratio", new Ratio(), "0.5");
-    static final TopicConfigKey MIN_COMPACTION_LAG_MS = active("min.compaction.lag.ms", WholeNumber.int64(0), "0");
+    static final TopicConfigKey MIN_COMPACTION_LAG_MS = retention("min.compaction.lag.ms", WholeNumber.int64(0), "0");
     /** Any negative value means "no limit", as in Kafka. */
-    static final TopicConfigKey RETENTION_BYTES = active("retention.bytes", WholeNumber.int64(Long.MIN_VALUE), "-1");
+    static final TopicConfigKey RETENTION_BYTES = retention("retention.bytes", WholeNumber.int64(Long.MIN_VALUE), "-1");
 
-    static final TopicConfigKey RETENTION_MS = active("retention.ms", WholeNumber.int64(-1), "604800000");
+    static final TopicConfigKey RETENTION_MS = retention("retention.ms", WholeNumber.int64(-1), "604800000");
     static final TopicConfigKey SEGMENT_BYTES = active("segment.bytes", WholeNumber.int32(1_048_576), "1073741824");
     static final TopicConfigKey SEGMENT_MS = active("segment.ms", WholeNumber.int64(1), "604800000");
     /**
@@ -84,45 +83,52 @@ final class TopicConfigKeys {
         ignored("segment.jitter.ms", WholeNumber.int64(0), "0");
         ignored("unclean.leader.election.enable", new Flag(), "false");
         // Releases before layout 4 cannot read a topic with a config that they do not know.
-        define(new TopicConfigKey(
-                "max.decompressed.message.bytes", new WholeNumber(1, 2_147_483_639), "2147483639", false, 4));
+        WholeNumber bytes = new WholeNumber(1, 2_147_483_639);
+        define("max.decompressed.message.bytes", bytes, "2147483639", Effect.NONE, 4, Optional.empty());
     }
 
-    static final TopicConfigKey COMMIT_IMMEDIATE = own(TopicConfig.COMMIT_IMMEDIATE, new Flag(), "false", 4);
-    static final TopicConfigKey DELETE_PROTECTION = own(TopicConfig.DELETE_PROTECTION, new Flag(), "false", 4);
-    static final TopicConfigKey KEY_INDEX = own(TopicConfig.KEY_INDEX, new Flag(), "false", 4);
-    static final TopicConfigKey SCHEMA_VALIDATE = own(TopicConfig.SCHEMA_VALIDATE, new Flag(), "false", 4);
-    static final TopicConfigKey TABLE_COLUMNS = own(TopicConfig.TABLE_COLUMNS, new Columns(), "", 3);
-    static final TopicConfigKey TABLE_ENABLE = own(TopicConfig.TABLE_ENABLE, new Flag(), "false", 3);
-    static final TopicConfigKey TABLE_MAX_HOLD_MS =
-            own(TopicConfig.TABLE_MAX_HOLD_MS, WholeNumber.int64(-1), "604800000", 4);
-    static final TopicConfigKey TABLE_RETENTION_MS =
-            own(TopicConfig.TABLE_RETENTION_MS, WholeNumber.int64(-1), "-1", 4);
-    static final TopicConfigKey TABLE_SCHEMA = own(TopicConfig.TABLE_SCHEMA, new Flag(), "false", 4);
-
-    /** The configs that Kafka does not have, sorted by name. */
-    static final List<TopicConfigKey> OWN = List.of(
-            COMMIT_IMMEDIATE,
-            DELETE_PROTECTION,
-            KEY_INDEX,
-            SCHEMA_VALIDATE,
-            TABLE_COLUMNS,
-            TABLE_ENABLE,
-            TABLE_MAX_HOLD_MS,
-            TABLE_RETENTION_MS,
-            TABLE_SCHEMA);
-
-    private static final Map<String, TopicConfigKey> BY_NAME =
-            Stream.concat(DEFINED.stream(), OWN.stream()).collect(toUnmodifiableMap(TopicConfigKey::name, identity()));
+    static final TopicConfigKey COMMIT_IMMEDIATE = ownFlag(
+            TopicConfig.COMMIT_IMMEDIATE, 4, "The topic's records and commits never wait for the commit interval.");
+    static final TopicConfigKey DELETE_PROTECTION =
+            ownFlag(TopicConfig.DELETE_PROTECTION, 4, "The topic cannot be deleted.");
+    static final TopicConfigKey KEY_INDEX =
+            ownFlag(TopicConfig.KEY_INDEX, 4, "Keeps an index, so that a read by key needs no scan.");
+    static final TopicConfigKey SCHEMA_VALIDATE =
+            ownFlag(TopicConfig.SCHEMA_VALIDATE, 4, "Each value must fit a live version of the subject TOPIC-value.");
+    static final TopicConfigKey TABLE_ENABLE =
+            ownFlag(TopicConfig.TABLE_ENABLE, 3, "Copies the committed records into an Iceberg table.");
+    static final TopicConfigKey TABLE_SCHEMA =
+            ownFlag(TopicConfig.TABLE_SCHEMA, 4, "Adds columns from the schemas of keys and values to the table.");
+    static final TopicConfigKey TABLE_COLUMNS = define(
+            TopicConfig.TABLE_COLUMNS,
+            new Columns(),
+            "",
+            Effect.OTHER,
+            3,
+            Optional.of("The table's typed columns, such as id long, city string /to/city."));
+    static final TopicConfigKey TABLE_MAX_HOLD_MS = define(
+            TopicConfig.TABLE_MAX_HOLD_MS,
+            WholeNumber.int64(-1),
+            "604800000",
+            Effect.LOWERING_DELETES_DATA,
+            4,
+            Optional.of("How long retention and compaction wait for the table. 0 never waits, and -1 means no limit."));
+    static final TopicConfigKey TABLE_RETENTION_MS = define(
+            TopicConfig.TABLE_RETENTION_MS,
+            WholeNumber.int64(-1),
+            "-1",
+            Effect.LOWERING_DELETES_DATA,
+            4,
+            Optional.of("The table's rows expire at this age. -1 keeps them."));
 
     private TopicConfigKeys() {}
 
     /** Returns all configs, sorted by name. */
-    static List<TopicConfigKey> all() {
-        return BY_NAME.keySet().stream().sorted().map(BY_NAME::get).toList();
+    public static List<TopicConfigKey> all() {
+        return List.copyOf(BY_NAME.values());
     }
 
-    static Optional<TopicConfigKey> find(String name) {
+    public static Optional<TopicConfigKey> find(String name) {
         return Optional.ofNullable(BY_NAME.get(name));
     }
 
@@ -136,19 +142,25 @@ final class TopicConfigKeys {
     }
 
     private static TopicConfigKey active(String name, ConfigType type, String defaultValue) {
-        return define(new TopicConfigKey(name, type, defaultValue, true, 1));
+        return define(name, type, defaultValue, Effect.OTHER, 1, Optional.empty());
+    }
+
+    private static TopicConfigKey retention(String name, WholeNumber type, String defaultValue) {
+        return define(name, type, defaultValue, Effect.LOWERING_DELETES_DATA, 1, Optional.empty());
     }
 
     private static TopicConfigKey ignored(String name, ConfigType type, String defaultValue) {
-        return define(new TopicConfigKey(name, type, defaultValue, false, 1));
+        return define(name, type, defaultValue, Effect.NONE, 1, Optional.empty());
     }
 
-    private static TopicConfigKey own(String name, ConfigType type, String defaultValue, int layout) {
-        return new TopicConfigKey(name, type, defaultValue, true, layout);
+    private static TopicConfigKey ownFlag(String name, int layout, String description) {
+        return define(name, new Flag(), "false", Effect.OTHER, layout, Optional.of(description));
     }
 
-    private static TopicConfigKey define(TopicConfigKey key) {
-        DEFINED.add(key);
+    private static TopicConfigKey define(
+            String name, ConfigType type, String defaultValue, Effect effect, int layout, Optional<String> text) {
+        TopicConfigKey key = new TopicConfigKey(name, type, defaultValue, effect, layout, text);
+        BY_NAME.put(name, key);
         return key;
     }
 }

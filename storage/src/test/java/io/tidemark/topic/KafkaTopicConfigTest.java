@@ -29,7 +29,7 @@ final class KafkaTopicConfigTest {
     @Test
     void configNamesAreTheSameAsInKafka() {
         assertThat(TopicConfigKeys.all())
-                .filteredOn(key -> !TopicConfigKeys.OWN.contains(key))
+                .filteredOn(TopicConfigKey::isKnownToKafka)
                 .extracting(TopicConfigKey::name)
                 .containsExactlyElementsOf(LogConfig.nonInternalConfigNames());
     }
@@ -55,7 +55,7 @@ final class KafkaTopicConfigTest {
     @Test
     void valuesAroundEachLimitAreValidatedAsInKafka() {
         for (TopicConfigKey key : TopicConfigKeys.all()) {
-            if (!TopicConfigKeys.OWN.contains(key) && key.type() instanceof ConfigType.WholeNumber range) {
+            if (key.isKnownToKafka() && key.type() instanceof ConfigType.WholeNumber range) {
                 around(range.min()).forEach(value -> compare(Map.of(key.name(), value)));
                 around(range.max()).forEach(value -> compare(Map.of(key.name(), value)));
             }

@@ -10,6 +10,8 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicConfigKey.Effect;
+import io.tidemark.topic.TopicConfigKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,13 +27,6 @@ final class TopicPlanner {
     private static final String OTHER_POLICY = "other_cleanup_policy";
     private static final String MORE_PARTITIONS = "more_partitions";
     private static final List<String> CONSENTS = List.of(LOWER_RETENTION, OTHER_POLICY, MORE_PARTITIONS);
-    private static final Set<String> RETENTIONS = Set.of(
-            "retention.ms",
-            "retention.bytes",
-            "delete.retention.ms",
-            "min.compaction.lag.ms",
-            TopicConfig.TABLE_MAX_HOLD_MS,
-            TopicConfig.TABLE_RETENTION_MS);
 
     private final ClusterApi api;
     private final ApplyPlan plan;
@@ -101,7 +96,8 @@ final class TopicPlanner {
         List<String> changes = new ArrayList<>();
         for (String name : configs.keySet()) {
             String change = name + " " + value(before, name) + " -> " + value(after, name);
-            if (RETENTIONS.contains(name) && limit(after, name) < limit(before, name)) {
+            Effect effect = TopicConfigKeys.find(name).orElseThrow().effect();
+            if (effect == Effect.LOWERING_DELETES_DATA && limit(after, name) < limit(before, name)) {
                 requireConsent(topic, LOWER_RETENTION, change + " can delete data");
             }
             if (name.equals("cleanup.policy") && !before.cleanupPolicy().equals(after.cleanupPolicy())) {

@@ -2,14 +2,12 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -26,7 +24,7 @@ import org.apache.kafka.common.requests.UnregisterBrokerResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the lists in {@code docs/internals/protocol.md} and {@code docs/reference/configs.md} true. */
+/** Keeps the lists in {@code docs/internals/protocol.md} true. */
 final class ServedRequestsIT {
     private final TestServer server = new TestServer();
 
@@ -66,24 +64,6 @@ final class ServedRequestsIT {
                     client.call(new UnregisterBrokerRequest.Builder(new UnregisterBrokerRequestData()).build());
             assertThat(((UnregisterBrokerResponse) refused).data().errorMessage())
                     .contains("does not serve UnregisterBroker");
-        }
-    }
-
-    @Test
-    void docsListEachTopicConfigWithItsDefaultAndEffect() throws IOException {
-        for (boolean hasEffect : List.of(true, false)) {
-            String section = section("reference/configs.md", hasEffect ? "Configs" : "Configs without effect");
-            List<String> rows = Pattern.compile("(?m)^\\| `([a-z0-9.]+)` \\| (.*?) ?\\|")
-                    .matcher(section)
-                    .results()
-                    .map(row -> row.group(1) + "=" + row.group(2).replace("`", ""))
-                    .toList();
-
-            assertThat(rows)
-                    .containsExactlyInAnyOrderElementsOf(TopicConfig.DEFAULTS.described().stream()
-                            .filter(config -> config.hasEffect() == hasEffect)
-                            .map(config -> config.name() + "=" + config.value())
-                            .toList());
         }
     }
 

@@ -7,8 +7,11 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.NamedTopics;
+import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicConfigKey;
+import io.tidemark.topic.TopicConfigKeys;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
@@ -40,7 +44,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Answers DescribeConfigs and ListConfigResources requests, which read the configs of topics, groups and this server. */
 public final class DescribeConfigsApi {
-    private static final Map<String, ConfigKey> TOPIC_KEYS = topicKeys();
+    private static final Map<String, ConfigKey> KAFKA_TOPIC_KEYS = LogConfig.configKeys();
 
     /** The objects and the bytes of one config with its synonyms, without its value. */
     private static final int CONFIG_BYTES = 256;
@@ -55,48 +59,6 @@ public final class DescribeConfigsApi {
         this.groups = new GroupConfigDescriber(groups, broker);
         this.servers = servers;
         this.broker = broker;
-    }
-
-    private static Map<String, ConfigKey> topicKeys() {
-        ConfigDef keys = new ConfigDef();
-        LogConfig.configKeys().values().forEach(keys::define);
-        return keys.define(
-                        TopicConfig.COMMIT_IMMEDIATE,
-                        ConfigDef.Type.BOOLEAN,
-                        false,
-                        ConfigDef.Importance.MEDIUM,
-                        "The records and commits of the topic never wait for the commit interval.")
-                .define(
-                        TopicConfig.DELETE_PROTECTION,
-                        ConfigDef.Type.BOOLEAN,
-                        false,
-                        ConfigDef.Importance.MEDIUM,
-                        "The topic cannot be deleted.")
-                .define(
-                        TopicConfig.KEY_INDEX,
-                        ConfigDef.Type.BOOLEAN,
-                        false,
-                        ConfigDef.Importance.MEDIUM,
-                        "Keeps an index, so that a read by key needs no scan.")
-                .define(
-                        TopicConfig.SCHEMA_VALIDATE,
-                        ConfigDef.Type.BOOLEAN,
-                        false,
-                        ConfigDef.Importance.MEDIUM,
-                        "Each value must fit a live version of the topic's subject in the schema registry.")
-                .define(
-                        TopicConfig.TABLE_ENABLE,
-                        ConfigDef.Type.BOOLEAN,
-                        false,
-                        ConfigDef.Importance.MEDIUM,
-                        "Copies the committed records of the topic into an Iceberg table.")
-                .define(
-                        TopicConfig.TABLE_COLUMNS,
-                        ConfigDef.Type.STRING,
-                        "",
-                        ConfigDef.Importance.MEDIUM,
-                        "The typed columns of the table, such as: id long, city string /to/city")
-                .configKeys();
     }
 
     public AbstractResponse answer(DescribeConfigsRequest request, ClientRequestContext source) {
@@ -189,7 +151,8 @@ public final class DescribeConfigsApi {
         if (!config.isDefault()) {
             synonyms.add(0, BrokerConfigs.synonym(config.name(), config.value(), ConfigSource.TOPIC_CONFIG));
         }
-        return defined(Objects.requireNonNull(TOPIC_KEYS.get(config.name())))
+        TopicConfigKey key = TopicConfigKeys.find(config.name()).orElseThrow();
+        return defined(key.name(), key.type(), key.description(), KAFKA_TOPIC_KEYS)
                 .setValue(config.value())
                 .setConfigSource(TopicConfigConverter.source(topic, config))
                 .setSynonyms(synonyms);
@@ -197,7 +160,8 @@ public final class DescribeConfigsApi {
 
     private DescribeConfigsResourceResult brokerConfig(String name) {
         List<DescribeConfigsSynonym> synonyms = broker.synonyms(name);
-        return defined(BrokerConfigs.definition(name))
+        ConfigKey key = BrokerConfigs.definition(name);
+        return defined(name, key.type, key.documentation)
                 .setValue(broker.value(name).orElse(null))
                 .setReadOnly(true)
                 .setConfigSource(
@@ -207,12 +171,19 @@ public final class DescribeConfigsApi {
                 .setSynonyms(synonyms);
     }
 
-    static DescribeConfigsResourceResult defined(ConfigKey key) {
+    /** A config without a description of its own gets Kafka's. */
+    static DescribeConfigsResourceResult defined(
+            String name, ConfigType type, Optional<String> description, Map<String, ConfigKey> ofKafka) {
+        String text = description.orElseGet(() -> Objects.requireNonNull(ofKafka.get(name), name).documentation);
+        return defined(name, TopicConfigConverter.typeOf(type), text);
+    }
+
+    private static DescribeConfigsResourceResult defined(String name, ConfigDef.Type type, String documentation) {
         return new DescribeConfigsResourceResult()
-                .setName(key.name)
-                .setConfigType(DescribeConfigsResponse.ConfigType.valueOf(key.type.name())
-                        .id())
-                .setDocumentation(key.documentation);
+                .setName(name)
+                .setConfigType(
+                        DescribeConfigsResponse.ConfigType.valueOf(type.name()).id())
+                .setDocumentation(documentation);
     }
 
     /** Lists the resources that have configs. As in Kafka, a group is not listed while it has none of its own. */

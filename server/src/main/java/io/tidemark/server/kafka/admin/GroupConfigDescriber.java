@@ -7,7 +7,6 @@ import io.tidemark.group.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -16,24 +15,8 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /** Describes the configs of groups as a broker does: with their types, texts and sources. */
 final class GroupConfigDescriber {
-    private static final Map<String, ConfigDef.ConfigKey> DEFINITIONS = new ConfigDef(
-                    org.apache.kafka.coordinator.group.GroupConfig.CONFIG_DEF)
-            .define(
-                    GroupConfigKey.DEAD_LETTER_TOPIC.configName(),
-                    ConfigDef.Type.STRING,
-                    ConfigDef.Importance.MEDIUM,
-                    "The topic for the records that the queues of the group give up.")
-            .define(
-                    GroupConfigKey.DEAD_LETTER_COPY.configName(),
-                    ConfigDef.Type.BOOLEAN,
-                    ConfigDef.Importance.MEDIUM,
-                    "Whether a dead letter has the key and the value of its record.")
-            .define(
-                    GroupConfigKey.RETRY_BACKOFF.configName(),
-                    ConfigDef.Type.INT,
-                    ConfigDef.Importance.MEDIUM,
-                    "How long a record waits after its first failed delivery. The wait doubles with each further one.")
-            .configKeys();
+    private static final Map<String, ConfigDef.ConfigKey> KAFKA_KEYS =
+            org.apache.kafka.coordinator.group.GroupConfig.CONFIG_DEF.configKeys();
 
     private final GroupStore groups;
     private final BrokerConfigs broker;
@@ -61,7 +44,7 @@ final class GroupConfigDescriber {
         if (config.isSet(key)) {
             synonyms.add(0, BrokerConfigs.synonym(key.configName(), config.value(key), ConfigSource.GROUP_CONFIG));
         }
-        return DescribeConfigsApi.defined(Objects.requireNonNull(DEFINITIONS.get(key.configName())))
+        return DescribeConfigsApi.defined(key.configName(), key.type(), key.description(), KAFKA_KEYS)
                 .setValue(synonyms.get(0).value())
                 .setConfigSource(synonyms.get(0).source())
                 .setSynonyms(synonyms);

@@ -2,10 +2,12 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicConfigKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -17,11 +19,26 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
-import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Converts topic configs between Kafka's protocol classes and Tidemark's classes. */
 final class TopicConfigConverter {
     private TopicConfigConverter() {}
+
+    static ConfigDef.Type typeOf(ConfigType type) {
+        if (type instanceof ConfigType.WholeNumberOr number) {
+            return typeOf(number.range());
+        }
+        if (type instanceof ConfigType.WholeNumber number) {
+            return number.max() > Integer.MAX_VALUE ? ConfigDef.Type.LONG : ConfigDef.Type.INT;
+        }
+        if (type instanceof ConfigType.Choices || type instanceof ConfigType.Replicas) {
+            return ConfigDef.Type.LIST;
+        }
+        if (type instanceof ConfigType.Ratio) {
+            return ConfigDef.Type.DOUBLE;
+        }
+        return type instanceof ConfigType.Flag ? ConfigDef.Type.BOOLEAN : ConfigDef.Type.STRING;
+    }
 
     /** Returns where a value comes from. A default that an option of a server has set counts as a broker's config. */
     static byte source(TopicConfig configs, DescribedTopicConfig config) {
@@ -49,7 +66,9 @@ final class TopicConfigConverter {
                 if (topic.config().overrides().containsKey(wanted.name())) {
                     changes.add(TopicConfigChange.reset(wanted.name()));
                 }
-            } else if (LogConfig.configType(wanted.name()).equals(Optional.of(ConfigDef.Type.LIST))) {
+            } else if (TopicConfigKeys.find(wanted.name())
+                    .filter(key -> typeOf(key.type()) == ConfigDef.Type.LIST)
+                    .isPresent()) {
                 changes.add(changeList(topic, wanted, operation == OpType.APPEND));
             } else {
                 return ResultOrError.failure(
