@@ -4,7 +4,6 @@ import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeliveryRetryPolicy.Decision;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
-import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Lease;
@@ -51,7 +50,7 @@ final class PartitionDeliveryWorker {
 
     /**
      * Longest time that the worker sleeps before it retries a failed delivery. For a longer backoff, it stops, and
-     * stores a {@link DeliveryRetryTimer} that restarts delivery later.
+     * the check of each minute starts it again.
      */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
@@ -62,7 +61,6 @@ final class PartitionDeliveryWorker {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDeliveryWorker.class);
 
     private final SubscriptionStore subscriptions;
-    private final DeliveryRetryTimerStore retryTimers;
     private final DeadLetterTopics deadLetters;
     private final Reader reader;
     private final DeliveryMemory memory;
@@ -78,13 +76,11 @@ final class PartitionDeliveryWorker {
 
     PartitionDeliveryWorker(
             SubscriptionStore subscriptions,
-            DeliveryRetryTimerStore retryTimers,
             DeadLetterTopics deadLetters,
             Reader reader,
             DeliveryPools pools,
             RuntimeEnvironment environment) {
         this.subscriptions = subscriptions;
-        this.retryTimers = retryTimers;
         this.deadLetters = deadLetters;
         this.reader = reader;
         this.memory = new DeliveryMemory(pools.batches());
@@ -224,11 +220,9 @@ final class PartitionDeliveryWorker {
                 return Optional.empty();
             }
             Instant notBefore = cursor.attempts().notBefore();
-            if (cursor.state() == State.PAUSED || notBefore.isAfter(now.plus(MAX_PAUSE))) {
-                return releaseLease(cursor);
-            }
-            if (deadline.hasPassed(environment.clock())) {
-                retryTimers.put(DeliveryRetryTimer.notBefore(now, id), now);
+            if (cursor.state() == State.PAUSED
+                    || notBefore.isAfter(now.plus(MAX_PAUSE))
+                    || deadline.hasPassed(environment.clock())) {
                 return releaseLease(cursor);
             }
             if (notBefore.isAfter(now)) {
@@ -471,15 +465,11 @@ final class PartitionDeliveryWorker {
 
         /**
          * Stores the delivery progress, and returns the stored cursor. Keeps the lease only if records remain and this
-         * worker can deliver them within {@link #MAX_PAUSE}. For a longer wait, stores a timer that restarts delivery.
+         * worker can deliver them within {@link #MAX_PAUSE}.
          */
         private Optional<SubscriptionCursor> save(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
-            Instant notBefore = next.attempts().notBefore();
-            boolean mustWait = notBefore.isAfter(now().plus(MAX_PAUSE));
-            if (mustWait) {
-                retryTimers.put(DeliveryRetryTimer.notBefore(notBefore, id), now());
-            }
+            boolean mustWait = next.attempts().notBefore().isAfter(now().plus(MAX_PAUSE));
             return replace(expected, next.with(hasMore && !mustWait ? newLease() : Optional.empty()));
         }
 

@@ -34,11 +34,11 @@ import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -103,7 +103,6 @@ public final class SubscriptionService {
             DeliveryPools pools,
             RecordFilter.Compiler filters,
             RuntimeEnvironment environment) {
-        DeliveryRetryTimerStore retryTimers = new DeliveryRetryTimerStore(items);
         DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
@@ -118,12 +117,11 @@ public final class SubscriptionService {
                 environment);
         this.delivery = new PartitionDeliveryWorker(
                 store,
-                retryTimers,
                 deadLetters,
                 new PartitionDeliveryWorker.Reader(log.partitions(), log.heads(), log.fetch(), log.decoders(), filters),
                 pools,
                 environment);
-        this.starter = new SubscriptionDeliveryStarter(store, retryTimers, log.heads(), log.reader(), environment);
+        this.starter = new SubscriptionDeliveryStarter(store, log.heads(), log.reader(), environment);
         this.reader = log.reader();
         this.environment = environment;
     }
@@ -384,9 +382,8 @@ public final class SubscriptionService {
      * this, before it delivers. Otherwise a function could get two calls for one partition at the same time.
      */
     public void releaseLeases() {
-        for (Subscription subscription : store.list(Optional.empty())) {
-            partitionsOf(subscription).forEach(partition -> store.releaseLease(subscription, partition));
-        }
+        store.forEachSubscription(subscription ->
+                partitionsOf(subscription).forEach(partition -> store.releaseLease(subscription, partition)));
     }
 
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
@@ -395,12 +392,13 @@ public final class SubscriptionService {
     }
 
     private Optional<Duration> checkAll(Consumer<SubscriptionAndPartition> start) {
-        List<PartitionId> partitions = store.list(Optional.empty()).stream()
-                .filter(subscription -> !store.deleteIfOrphan(subscription) && !subscription.paused())
-                .flatMap(this::partitionsOf)
-                .distinct()
-                .toList();
-        return starter.check(partitions, start);
+        Set<PartitionId> partitions = new LinkedHashSet<>();
+        boolean isComplete = store.forEachSubscription(subscription -> {
+            if (!store.deleteIfOrphan(subscription) && !subscription.paused()) {
+                partitionsOf(subscription).forEach(partitions::add);
+            }
+        });
+        return starter.check(List.copyOf(partitions), start).filter(lag -> isComplete);
     }
 
     private Stream<PartitionId> partitionsOf(Subscription subscription) {
@@ -421,18 +419,13 @@ public final class SubscriptionService {
      * Works like {@link #wakeDue}. It measures the lag from the stored positions, so it also sees a subscription whose
      * deliveries do not run at all.
      *
-     * @return the highest age of the next record, among all subscriptions that are not paused; empty if a partition
-     *     could not be checked
+     * @return the highest age of the next record, among all subscriptions that are not paused; empty if a
+     *     subscription, a topic or a partition could not be checked
      */
     public Optional<Duration> wakeDueAndMeasureLag(Consumer<SubscriptionAndPartition> start) {
-        Set<SubscriptionAndPartition> started = ConcurrentHashMap.newKeySet();
-        Consumer<SubscriptionAndPartition> once = partition -> {
-            if (started.add(partition)) {
-                start.accept(partition);
-            }
-        };
-        starter.wakeDue(once);
-        return checkAll(once);
+        Optional<Duration> lag = checkAll(start);
+        store.deleteDueTimers();
+        return lag;
     }
 
     /**

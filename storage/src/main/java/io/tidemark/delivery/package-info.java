@@ -5,8 +5,7 @@
  * {@link io.tidemark.delivery.SubscriptionService} is the entry point.
  *
  * <p>Each subscription has a cursor in each partition. A delivery takes a lease on the cursor, invokes the function,
- * and then advances the cursor. After a crash, a stored timer ({@link io.tidemark.layout.DeliveryRetryTimer}) restarts
- * the delivery.
+ * and then advances the cursor. After a crash or a pause, the check of each minute starts the delivery again.
  */
 @NullMarked
 package io.tidemark.delivery;

@@ -1,5 +1,6 @@
 package io.tidemark.subscription;
 
+import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
@@ -12,6 +13,8 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemQueryResult.ItemWithKey;
+import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -24,14 +27,16 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes subscriptions and their cursors. A cursor stores how far delivery has come in one partition.
@@ -48,6 +53,7 @@ public final class SubscriptionStore {
     private static final int DELETES_AT_ONCE = 32;
     private static final int ITEMS_PER_QUERY = 100;
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
 
     private final ItemStore items;
     private final RedriveStore redrives;
@@ -70,6 +76,47 @@ public final class SubscriptionStore {
         new ItemIterator(items, Subscription.range(topic, ITEMS_PER_QUERY))
                 .forEachRemaining(entry -> found.add(Subscription.decode(entry.key(), entry.item())));
         return found;
+    }
+
+    /** Runs an action for each subscription. Passes over one that is unreadable or fails, and then returns false. */
+    public boolean forEachSubscription(Consumer<Subscription> action) {
+        return forEach(
+                Subscription.range(Optional.empty(), ITEMS_PER_QUERY),
+                (key, item) -> action.accept(Subscription.decode(key, item)));
+    }
+
+    /** Works like {@link #forEachSubscription} for the cursors of a partition. Some may belong to deleted subscriptions. */
+    public boolean forEachCursor(
+            PartitionId partition, BiConsumer<SubscriptionAndPartition, SubscriptionCursor> action) {
+        return forEach(
+                SubscriptionCursor.range(partition, ITEMS_PER_QUERY),
+                (key, item) -> action.accept(
+                        new SubscriptionAndPartition(partition, SubscriptionCursor.subscriptionOf(key)),
+                        SubscriptionCursor.decode(key, item)));
+    }
+
+    private boolean forEach(ItemRangeQuery range, BiConsumer<ItemKey, Item> action) {
+        boolean isComplete = true;
+        for (ItemIterator entries = new ItemIterator(items, range); entries.hasNext(); ) {
+            ItemWithKey entry = entries.next();
+            try {
+                action.accept(entry.key(), entry.item());
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        "cannot check a subscription, so its records wait, item={} reason={}",
+                        entry.key(),
+                        e.toString());
+                isComplete = false;
+            }
+        }
+        return isComplete;
+    }
+
+    /** Deletes some of the timers that earlier releases have written. Their processes rely on each until it is due. */
+    public void deleteDueTimers() {
+        items.query(DeliveryRetryTimer.due(environment.clock().instant(), ITEMS_PER_QUERY))
+                .entries()
+                .forEach(timer -> items.delete(timer.key(), List.of()));
     }
 
     /** Stores a new subscription. Returns false if the topic already has a subscription with this name. */
@@ -157,19 +204,6 @@ public final class SubscriptionStore {
     public Optional<SubscriptionCursor> cursor(SubscriptionAndPartition id) {
         ItemKey key = SubscriptionCursor.key(id);
         return items.get(key).map(item -> SubscriptionCursor.decode(key, item));
-    }
-
-    /**
-     * Returns each subscription's delivery position (cursor) in this partition. The result may include deleted
-     * subscriptions.
-     */
-    public Map<SubscriptionAndPartition, SubscriptionCursor> cursors(PartitionId partition) {
-        Map<SubscriptionAndPartition, SubscriptionCursor> found = new HashMap<>();
-        new ItemIterator(items, SubscriptionCursor.range(partition, ITEMS_PER_QUERY))
-                .forEachRemaining(entry -> found.put(
-                        new SubscriptionAndPartition(partition, SubscriptionCursor.subscriptionOf(entry.key())),
-                        SubscriptionCursor.decode(entry.key(), entry.item())));
-        return found;
     }
 
     /**

@@ -63,7 +63,7 @@ final class BatchWindowTest {
         StoreUsage cost = meter.reading().minus(before);
 
         assertThat(cost.itemReads().readUnits()).isBetween(6 * 60L, 6 * 60L + 10);
-        assertThat(cost.itemWrites().writeUnits()).isEqualTo(4);
+        assertThat(cost.itemWrites().writeUnits()).isEqualTo(3);
     }
 
     @Test

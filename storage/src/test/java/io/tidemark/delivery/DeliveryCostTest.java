@@ -28,7 +28,7 @@ final class DeliveryCostTest {
             new DeliveryEnvironment(new MeteredItemStore(store.items(), meter), store, 1);
 
     @Test
-    void deliveryOfABatchCostsFourWriteUnits() {
+    void deliveryOfABatchCostsTwoWriteUnits() {
         env.subscribe();
         env.append(0, "first");
         env.deliver();
@@ -36,19 +36,15 @@ final class DeliveryCostTest {
         env.append(0, IntStream.range(0, 8).mapToObj(Integer::toString).toArray(String[]::new));
 
         StoreUsage delivered = cost(env::deliver);
-        StoreUsage retryTimer = cost(() -> env.passes(Duration.ofMinutes(3)));
+        StoreUsage afterwards = cost(() -> env.passes(Duration.ofMinutes(3)));
 
         assertThat(env.calls).hasSize(2);
-        assertThat(delivered.itemWrites())
-                .as("a retry timer, the lease, and the new offset")
-                .isEqualTo(new ItemWrites(3, 0, 0, 0, 3));
+        assertThat(delivered.itemWrites()).as("the lease, and the new offset").isEqualTo(new ItemWrites(2, 0, 0, 0, 2));
         assertThat(delivered.itemReads())
                 .as("wake: head and cursors; run: cursor, subscription, head, records, head again")
                 .isEqualTo(new ItemReads(6, 1, 7, 7));
-        assertThat(retryTimer.itemWrites()).isEqualTo(new ItemWrites(0, 0, 1, 0, 1));
-        assertThat(retryTimer.itemReads())
-                .as("three idle minutes, the cursor and the head")
-                .isEqualTo(new ItemReads(8, 9, 15, 17));
+        assertThat(afterwards.itemWrites().requests()).isZero();
+        assertThat(afterwards.itemReads()).as("three idle minutes").isEqualTo(new ItemReads(6, 9, 12, 15));
     }
 
     @Test
@@ -59,7 +55,7 @@ final class DeliveryCostTest {
         StoreUsage cost = cost(env::deliver);
 
         assertThat(env.calls).hasSize(100);
-        assertThat(cost.itemWrites()).isEqualTo(new ItemWrites(102, 0, 0, 0, 102));
+        assertThat(cost.itemWrites()).isEqualTo(new ItemWrites(101, 0, 0, 0, 101));
         assertThat(cost.itemReads().readUnits())
                 .as("many calls share one fetch")
                 .isLessThan(20);
@@ -103,7 +99,7 @@ final class DeliveryCostTest {
 
         assertThat(idle.itemWrites().requests()).isZero();
         assertThat(idle.itemReads())
-                .as("timers, subscriptions, topic, head and cursors")
+                .as("subscriptions, topic, head, cursors, and timers of earlier releases")
                 .isEqualTo(new ItemReads(120, 180, 240, 300));
         assertThat(idle.objectReads().gets()).isZero();
     }

@@ -187,8 +187,7 @@ final class PartitionDeliveryWorkerTest {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // While the slow function runs, the check for crashed deliveries sets a timer for the end of the lease.
-            // Then the function fails. Its retry must not wait for that late timer.
+            // The check of each minute sees the lease. The retry must not wait for the end of that lease.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
@@ -64,11 +65,18 @@ final class SubscriptionDeletionTest {
             env.log.items().delete(Subscription.key(env.log.topic().id(), new SubscriptionName(NAME)), List.of());
         }
 
+        List<?> cursors(PartitionId partition) {
+            return env.log
+                    .items()
+                    .query(SubscriptionCursor.range(partition, 10))
+                    .entries();
+        }
+
         void assertOnlyDeadLettersStay() {
             assertThat(store.list(Optional.empty())).isEmpty();
             assertThat(partitions)
                     .isNotEmpty()
-                    .allMatch(partition -> store.cursors(partition).isEmpty());
+                    .allMatch(partition -> cursors(partition).isEmpty());
             assertThat(env.deadLetters()).hasSize(2);
         }
     }
@@ -101,7 +109,7 @@ final class SubscriptionDeletionTest {
         value(env.process.topics().delete(TOPIC));
 
         assertThat(state.store.list(Optional.empty())).isEmpty();
-        assertThat(state.store.cursors(state.partitions.get(2))).isEmpty();
+        assertThat(state.cursors(state.partitions.get(2))).isEmpty();
     }
 
     @Test

@@ -6,7 +6,6 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
@@ -315,11 +314,6 @@ final class SubscriptionServiceTest {
                         .entries())
                 .isEmpty();
         assertThat(cursors()).isZero();
-        assertThat(env.log
-                        .items()
-                        .query(DeliveryRetryTimer.due(env.log.now().plus(Duration.ofDays(1)), 10))
-                        .entries())
-                .isEmpty();
     }
 
     private static SubscriptionRequest request(String name, Optional<Long> start) {

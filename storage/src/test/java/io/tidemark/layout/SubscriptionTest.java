@@ -9,7 +9,6 @@ import io.tidemark.layout.SubscriptionCursor.Lease;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.store.Item;
-import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
@@ -94,16 +93,19 @@ final class SubscriptionTest {
     }
 
     @Test
-    void timerForDeliveryRetryIsEncodedAsInGoldenFile() {
+    void timerOfAnEarlierReleaseIsFoundWhenItIsDue() {
         StoredItemExample golden = StoredItemExample.read("delivery-reminder.txt");
-        DeliveryRetryTimer retryTimer =
-                DeliveryRetryTimer.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
+        Instant due = Instant.ofEpochMilli(1_700_000_040_000L);
+        try (EmbeddedStore store = EmbeddedStore.inMemory()) {
+            store.items().put(golden.key(), golden.item(), List.of());
 
-        assertThat(new StoredItemExample(retryTimer.key(), retryTimer.encode())).isEqualTo(golden);
-        assertThat(DeliveryRetryTimer.decode(golden.key())).isEqualTo(retryTimer);
-        assertThat(DeliveryRetryTimer.notBefore(retryTimer.at(), PARTITION)).isEqualTo(retryTimer);
-        assertThatThrownBy(() -> DeliveryRetryTimer.decode(new ItemKey("W", "1#2")))
-                .isInstanceOf(UnreadableItemException.class);
+            assertThat(store.items()
+                            .query(DeliveryRetryTimer.due(due.minusMillis(1), 1))
+                            .entries())
+                    .isEmpty();
+            assertThat(store.items().query(DeliveryRetryTimer.due(due, 1)).entries())
+                    .hasSize(1);
+        }
     }
 
     @Test
