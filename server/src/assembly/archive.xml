@@ -51,6 +51,7 @@
         <include>localstack/compose.yaml</include>
         <include>localstack/*.sh</include>
         <include>localstack/stack/*.tf</include>
+        <include>storage/README.md</include>
         <include>storage/src/test/releases/README.md</include>
         <include>system-tests/README.md</include>
         <!-- The reading order in architecture.md links to the sources of the log. -->

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,48 +27,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ArchitectureTest {
     private static final String ROOT = "io.tidemark";
 
-    /**
-     * Each package may use only the packages that are before it in this list. The root package may use all packages,
-     * and no package may use the root package.
-     */
-    private static final List<String> ORDER = Stream.of(
-                    "concurrent",
-                    "record",
-                    "topic",
-                    "producer",
-                    "subject",
-                    "group",
-                    "store",
-                    "layout",
-                    "partition",
-                    "keyindex",
-                    "transaction",
-                    "pacing",
-                    "produce",
-                    "log",
-                    "range",
-                    "cluster",
-                    "cost",
-                    "access",
-                    "registry",
-                    "subscription",
-                    "admin",
-                    "table",
-                    "delivery",
-                    "queue",
-                    "queuefunction",
-                    "sweep",
-                    "compaction",
-                    "maintenance",
-                    "migration",
-                    "audit",
-                    "copy",
-                    "repair")
-            .map(name -> ROOT + "." + name)
-            .toList();
+    private static final List<String> LOG =
+            packages("concurrent record topic producer subject group store layout partition"
+                    + " keyindex transaction pacing produce log subscription admin table sweep compaction maintenance");
+    private static final List<String> ADAPTERS = packages("store.aws store.embedded store.metered");
+    private static final List<String> BUILT_ON_THE_LOG =
+            packages("range cluster cost access registry delivery queue queuefunction");
+    private static final List<String> TOOLS_OF_OPERATORS = packages("migration audit copy repair");
 
-    private static final List<String> ADAPTERS = Stream.of("aws", "embedded", "metered")
-            .map(name -> ROOT + ".store." + name)
+    /**
+     * Each package may use only the packages that are before it in this list, so the log uses no other tier. The root
+     * package may use all of them. No package may use the root package or an adapter.
+     */
+    private static final List<String> ORDER = Stream.of(LOG, BUILT_ON_THE_LOG, TOOLS_OF_OPERATORS)
+            .flatMap(List::stream)
             .toList();
 
     /** Production classes that may read the clock, use random numbers or sleep. Maps each class name to the reason. */
@@ -105,6 +78,30 @@ class ArchitectureTest {
     void importsFollowTheOrderOfPackages() throws IOException {
         assertThat(ArchitectureRules.importsOutOfOrder(orderWithRoot(), RepositoryFiles.java()))
                 .isEmpty();
+    }
+
+    @Test
+    void eachPackageBelongsToOneTier() {
+        assertThat(STORAGE.stream()
+                        .map(type -> type.getPackageName().replaceFirst("(\\.store\\.\\w+)\\..*", "$1"))
+                        .filter(name -> !name.equals(ROOT))
+                        .distinct())
+                .as("the packages of storage; put a new one into a list of this test, and into storage/README.md")
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(ORDER.stream(), ADAPTERS.stream()).toList());
+    }
+
+    @Test
+    void readmeShowsTheTiers() throws IOException {
+        String readme = Files.readString(RepositoryFiles.ROOT.resolve("storage/README.md"));
+
+        assertThat(Stream.of(readme.split("\n## ")).skip(1))
+                .map(section -> section.lines()
+                        .filter(line -> line.startsWith("| `"))
+                        .map(row -> ROOT + "." + row.split("`")[1])
+                        .toList())
+                .as("the tables in storage/README.md")
+                .containsExactly(LOG, ADAPTERS, BUILT_ON_THE_LOG, TOOLS_OF_OPERATORS);
     }
 
     @Test
@@ -191,6 +188,8 @@ class ArchitectureTest {
     static List<List<String>> violations() {
         return List.of(
                 List.of("package io.tidemark.audit; public class A {}", use("log", "io.tidemark.audit.A")),
+                List.of("package io.tidemark.queue; public class Q {}", use("maintenance", "io.tidemark.queue.Q")),
+                List.of("package io.tidemark.range; public class R {}", use("sweep", "io.tidemark.range.R")),
                 List.of("package io.tidemark; public class F {}", use("audit", "io.tidemark.F")),
                 List.of("package io.tidemark.store.aws; public class S {}", use("log", "io.tidemark.store.aws.S")),
                 List.of(
@@ -242,6 +241,10 @@ class ArchitectureTest {
                 .because("a test with a seed must be repeatable: pass the clock, random source or sleeper to the"
                         + " constructor"));
         return rules;
+    }
+
+    private static List<String> packages(String names) {
+        return Stream.of(names.split(" ")).map(name -> ROOT + "." + name).toList();
     }
 
     private static List<String> orderWithRoot() {
