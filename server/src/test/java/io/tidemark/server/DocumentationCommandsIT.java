@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands in the docs against a local server, and checks that they print the documented output. */
+/** Runs the pages that need more than {@code system-tests/guides/run} does: a second run, a stream, or a terminal. */
 @Exhaustive
 class DocumentationCommandsIT {
     private static LocalServer server;
@@ -60,11 +60,6 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void commandsOfTheGuideForOtherServicesPrintTheDocumentedOutput() throws Exception {
-        assertSucceeds("docs/sources.md");
-    }
-
-    @Test
     void commandsInLoadGuidePrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
         // The guide shows its files with cat, and the answers as a terminal in UTC has them.
         Files.writeString(directory.resolve("app.log"), """
@@ -86,26 +81,6 @@ class DocumentationCommandsIT {
 
         assertSucceeds(Files.writeString(directory.resolve("load.md"), preparation + guide)
                 .toString());
-    }
-
-    @Test
-    void commandsInSubscriptionGuidePrintTheDocumentedOutput() throws Exception {
-        assertSucceeds("docs/subscriptions.md");
-    }
-
-    @Test
-    void commandsInGuideToTheFunctionOfAQueuePrintTheDocumentedOutput() throws Exception {
-        assertSucceeds("docs/queue-functions.md");
-    }
-
-    @Test
-    void commandsInQueueGuidePrintTheDocumentedOutput() throws Exception {
-        assertSucceeds("docs/queues.md");
-    }
-
-    @Test
-    void commandsInTimeRangeGuidePrintTheDocumentedOutput() throws Exception {
-        assertSucceeds("docs/reference/reading.md");
     }
 
     @Test
