@@ -106,8 +106,9 @@ final class RangeReader {
                     Optional.empty());
         }
         Map<Integer, Long> ends = ends(cursors);
+        // A partition that was added meanwhile begins at 0, so that the page names what it has lost since then.
         List<PartitionScanner> scanners = snapshots.inParallel(
-                partitions, partition -> startScanner(partition, Optional.ofNullable(ends.get(partition))));
+                partitions, partition -> startScanner(partition, Optional.of(ends.getOrDefault(partition, 0L))));
         RangePage page = page(scanners, Optional.of(start(scanners, /* hasToken= */ false)));
         // An answer has no room for both lists, and the ends are of no use to a reader that has lost records.
         return page.lost().isEmpty()
