@@ -2,10 +2,13 @@ package io.tidemark.cli.client;
 
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.TypedTimes;
+import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -14,6 +17,8 @@ import picocli.CommandLine.Spec;
 /** The zone in which a command reads and shows times. A command includes it as a mixin. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ZoneOption {
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
 
@@ -26,13 +31,29 @@ public final class ZoneOption {
 
     private final Instant now = Instant.now();
 
+    /** Call this only if the command needs the zone, because it can warn. */
     public ZoneId zone() {
+        if (zone.isEmpty()) {
+            warnIfMachineZoneIsMisread(spec.commandLine().getErr());
+        }
         return zone.orElseGet(ZoneId::systemDefault);
+    }
+
+    /** Warns once in a process. For a TZ such as CET-1CEST,M3.5.0,M10.5.0/3, Java takes one offset for the whole year. */
+    public static void warnIfMachineZoneIsMisread(PrintWriter err) {
+        if (System.getenv().getOrDefault("TZ", "").contains(",") && !HAS_WARNED.getAndSet(true)) {
+            err.println("tidemark: Java cannot read the rules for summer time in TZ, so this command uses "
+                    + ZoneId.systemDefault() + " for the whole year. Name your zone, as in --zone Europe/Berlin.");
+        }
+    }
+
+    public TypedTimes typedTimes() {
+        return new TypedTimes(Clock.fixed(now, ZoneId.systemDefault()), zone, this::zone);
     }
 
     /** Returns the time that the user has typed for this option. */
     public Instant parse(String option, String text) {
-        return parse(option, text, Optional.empty());
+        return parse(option, text, Optional.empty()).toInstant();
     }
 
     /** Works like {@link #parse(String, String)} for an option that deletes or skips all records before its time. */
@@ -53,10 +74,11 @@ public final class ZoneOption {
         return time;
     }
 
-    /** Works like {@link #parse(String, String)}. A time without a date is on the same day as {@code sameDayAs}. */
-    public Instant parse(String option, String text, Optional<Instant> sameDayAs) {
+    /** Works like {@link #parse(String, String)}. A time without a date takes the day and the zone of the start. */
+    public ZonedDateTime parse(String option, String text, Optional<ZonedDateTime> start) {
         try {
-            return new TypedTimes(Clock.fixed(now, zone())).parse(text, sameDayAs.orElse(now));
+            TypedTimes times = typedTimes();
+            return times.parse(text, start.orElseGet(times::now));
         } catch (InputException e) {
             throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage());
         }

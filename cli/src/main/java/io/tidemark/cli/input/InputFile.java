@@ -183,6 +183,10 @@ public final class InputFile {
         return firstPass.times().firstUndatedTime();
     }
 
+    public boolean usesMachineZone() {
+        return firstPass.times().usedMachineZone();
+    }
+
     /** Returns whether the last line was cut off before the end of its time. */
     public boolean endsInsideTime() {
         return firstPass.parser().endsInsideTime();

@@ -51,6 +51,7 @@ final class TimeParser {
     private final BadRows badRows;
 
     private ZoneId zone;
+    private ZoneId lastZone;
     private long latestNumberMs;
     private Minute lastMinute = new Minute(0, ZoneOffset.UTC, 0);
     private Optional<String> unit = Optional.empty();
@@ -78,6 +79,7 @@ final class TimeParser {
         this.clock = clock;
         this.reading = reading;
         this.zone = options.zone.orElse(clock.getZone());
+        this.lastZone = zone;
         this.spellings = new TimeSpellings(options, new ZoneSpellings(zone), LocalDate.now(clock));
         this.repeatedHours = new RepeatedHours(options.dst, reading.repeatedHours(), badRows);
     }
@@ -93,6 +95,15 @@ final class TimeParser {
     /** Notes that the file says which zone its times have. Only --zone counts more. */
     void assumeZone(ZoneId stated) {
         zone = options.zone.orElse(stated);
+    }
+
+    /** Returns the zone in which the last date was read. */
+    ZoneId lastZone() {
+        return lastZone;
+    }
+
+    boolean usedMachineZone() {
+        return usedZone && options.zone.isEmpty() && zone.equals(clock.getZone());
     }
 
     /** Returns the first time that would be another one if day and month changed places. */
@@ -237,6 +248,7 @@ final class TimeParser {
     private long fromCalendar(long line, Calendar time) {
         LocalDateTime local = date(line, time).atTime(time.timeOfDay().orElse(LocalTime.MIDNIGHT));
         ZoneId where = zoneOf(line, time, local);
+        lastZone = where;
         long localMs =
                 Math.multiplyExact(local.toEpochSecond(ZoneOffset.UTC), 1_000) + local.get(ChronoField.MILLI_OF_SECOND);
         long minute = Math.floorDiv(localMs, 60_000);
@@ -255,6 +267,10 @@ final class TimeParser {
 
     private long atClockChange(
             long line, Calendar time, LocalDateTime local, ZoneOffsetTransition change, ZoneId where) {
+        // --dst counts more, so that a file which was loaded with it keeps its times.
+        if (!time.hasTimeOfDay() && options.dst.isEmpty()) {
+            return local.toLocalDate().atStartOfDay(where).toInstant().toEpochMilli();
+        }
         long before = local.toInstant(change.getOffsetBefore()).toEpochMilli();
         if (change.isOverlap()) {
             return repeatedHours.choose(line, time.text(), change, where.getId(), before);

@@ -35,35 +35,53 @@ public final class TypedTimes {
     private static final Pattern ZONE_AT_END =
             Pattern.compile("(.+) (UTC|GMT|Z|[A-Za-z]+/[\\w/+-]+|[+-]\\d\\d(?::?\\d\\d)?)", Pattern.CASE_INSENSITIVE);
     private static final Pattern DAY_NAME = Pattern.compile("(yesterday|today|tomorrow)(.*)", Pattern.CASE_INSENSITIVE);
+    private static final String TIME_OF_DAY = "\\d{1,2}:.*";
     private static final Map<String, Integer> DAYS = Map.of("yesterday", -1, "today", 0, "tomorrow", 1);
 
     /** Other numbers of four digits are more likely an offset in the wrong option. */
     private static final Pattern YEAR_OR_MONTH = Pattern.compile("19[7-9]\\d|20\\d\\d|(19[7-9]|[2-9]\\d\\d)\\d-\\d\\d");
 
     private final Clock clock;
+    private final Optional<ZoneId> givenZone;
+    private final Runnable usesDefaultZone;
 
     /** The clock gives the time of day, and the zone of times that name none. */
     public TypedTimes(Clock clock) {
-        this.clock = Clock.fixed(clock.instant(), clock.getZone());
+        this(clock, Optional.empty(), () -> {});
+    }
+
+    /**
+     * @param givenZone that of {@code --zone}. It counts more than the zone of the clock, and than that of a start.
+     * @param usesDefaultZone runs for each time that depends on the given zone, or on that of the clock
+     */
+    public TypedTimes(Clock clock, Optional<ZoneId> givenZone, Runnable usesDefaultZone) {
+        this.clock = Clock.fixed(clock.instant(), givenZone.orElse(clock.getZone()));
+        this.givenZone = givenZone;
+        this.usesDefaultZone = usesDefaultZone;
+    }
+
+    public ZonedDateTime now() {
+        return ZonedDateTime.now(clock);
     }
 
     /** Throws {@link InputException} if the text is not a clear time. */
     public Instant parse(String text) {
-        return parse(text, clock.instant());
+        return parse(text, now()).toInstant();
     }
 
-    /** Works like {@link #parse(String)}. A time without a date is on the same day as {@code sameDayAs}. */
-    public Instant parse(String typed, Instant sameDayAs) {
+    /** Works like {@link #parse(String)}, and keeps the zone. A time without a date takes the day and the zone of the start. */
+    public ZonedDateTime parse(String typed, ZonedDateTime start) {
         String text = typed.strip();
         String lower = text.toLowerCase(Locale.ROOT);
         if (AGO.matcher(lower).matches()) {
-            return before(lower);
+            return before(lower).atZone(clock.getZone());
         }
         try {
             Matcher zoned = ZONE_AT_END.matcher(text);
+            ZoneId unnamed = text.matches(TIME_OF_DAY) ? givenZone.orElse(start.getZone()) : clock.getZone();
             return zoned.matches()
-                    ? onCalendar(zoned.group(1), ZoneNames.find(zoned.group(2)), sameDayAs)
-                    : onCalendar(text, clock.getZone(), sameDayAs);
+                    ? onCalendar(zoned.group(1), ZoneNames.find(zoned.group(2)), start.toInstant())
+                    : onCalendar(text, unnamed, start.toInstant());
         } catch (InputException | DateTimeException e) {
             throw new InputException(InputException.quote(typed) + " is not a clear time since 1970. Write it like "
                     + EXAMPLES + "." + (e instanceof TimeDoubt doubt ? doubt.hint : ""));
@@ -78,7 +96,7 @@ public final class TypedTimes {
             ChronoUnit unit = unit(amount.group(2)).orElseThrow();
             time = unit.compareTo(ChronoUnit.MONTHS) < 0
                     ? time.minus(unit.getDuration().multipliedBy(count))
-                    : time.minus(count, unit);
+                    : readIn(time.getZone(), time.toInstant()).minus(count, unit);
         }
         return time.toEpochSecond() < 0 ? Instant.EPOCH : time.toInstant().truncatedTo(ChronoUnit.MILLIS);
     }
@@ -89,12 +107,12 @@ public final class TypedTimes {
                 .findFirst();
     }
 
-    private Instant onCalendar(String text, ZoneId zone, Instant sameDayAs) {
+    private ZonedDateTime onCalendar(String text, ZoneId zone, Instant sameDayAs) {
         if (YEAR_OR_MONTH.matcher(text).matches()) {
             Instant first = LocalDate.parse(text + (text.contains("-") ? "-01" : "-01-01"))
                     .atStartOfDay(zone)
                     .toInstant();
-            return first.isBefore(Instant.EPOCH) ? Instant.EPOCH : first;
+            return readIn(zone, first.isBefore(Instant.EPOCH) ? Instant.EPOCH : first);
         }
         Matcher day = DAY_NAME.matcher(text);
         String dated = text;
@@ -102,15 +120,23 @@ public final class TypedTimes {
             dated = LocalDate.now(clock.withZone(zone))
                             .plusDays(DAYS.getOrDefault(day.group(1).toLowerCase(Locale.ROOT), 0))
                     + day.group(2);
-        } else if (text.matches("\\d{1,2}:.*")) {
+        } else if (text.matches(TIME_OF_DAY)) {
             dated = LocalDate.ofInstant(sameDayAs, zone) + " " + text;
         }
         TimeParser parser = new TimeParser(new InputOptions(), clock.withZone(zone), TimeParser.Reading.DAY_FIRST);
-        long timeMs = parser.parse(1, parser.spellings().read(dated));
+        WrittenTime written = parser.spellings().read(dated);
+        Instant time = Instant.ofEpochMilli(parser.parse(1, written));
         parser.finish();
         if (parser.orderMatters().isPresent()) {
             throw new InputException("either number can be the month");
         }
-        return Instant.ofEpochMilli(timeMs);
+        return written instanceof WrittenTime.Count ? time.atZone(zone) : readIn(parser.lastZone(), time);
+    }
+
+    private ZonedDateTime readIn(ZoneId zone, Instant time) {
+        if (zone.equals(clock.getZone())) {
+            usesDefaultZone.run();
+        }
+        return time.atZone(zone);
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.cli.load;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFile;
@@ -49,6 +50,9 @@ record Report(PrintWriter out, PrintWriter err) {
                 + Instant.ofEpochMilli(summary.maxTimestampMs()));
         print("  " + String.join("; ", summary.notes()));
         badRows.forEach(line -> print("  " + line));
+        if (file.content().usesMachineZone()) {
+            ZoneOption.warnIfMachineZoneIsMisread(err);
+        }
         if (summary.runsBackwards()) {
             warn(
                     file.source().path(),

@@ -1,51 +1,115 @@
 package io.tidemark.cli.records;
 
-import java.io.FileDescriptor;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Output;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.SyncFailedException;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.Optional;
 
-/** Looks at standard output, if it is a file to which several runs of a command append. */
+/**
+ * Standard output, to which several runs of a command append. If it is a regular file, a run can take back what it has
+ * appended, but no earlier bytes. Used by one thread at a time.
+ */
 final class AppendedOutput {
-    private static final Path OUTPUT = Path.of("/dev/stdout");
     private static final int FILE_TYPE = 0xf000;
     private static final int PIPE = 0x1000;
 
-    private AppendedOutput() {}
+    private final Optional<Output.Target> target;
+    private final Optional<Output.Target> file;
 
-    static boolean isEmptyFile() {
-        return Files.isRegularFile(OUTPUT) && OUTPUT.toFile().length() == 0;
+    /** The bytes between these two are the whole records of this run that the cursor file does not count yet. */
+    private long unsavedFrom;
+
+    private long end;
+
+    AppendedOutput(Output out) {
+        this.target = out.target();
+        this.file = target.filter(any -> Files.isRegularFile(any.path()));
     }
 
-    static boolean isPipe() {
+    boolean isEmptyFile() {
+        return file.isPresent() && size() == 0;
+    }
+
+    boolean isPipe() {
         try {
-            return ((int) Files.getAttribute(OUTPUT, "unix:mode") & FILE_TYPE) == PIPE;
+            return target.isPresent()
+                    && ((int) Files.getAttribute(target.get().path(), "unix:mode") & FILE_TYPE) == PIPE;
         } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }
     }
 
-    /** Returns whether the file ends inside a line, as a kill or a full disk can leave it. */
-    static boolean endsInsideALine() {
-        if (!Files.isRegularFile(OUTPUT) || isEmptyFile()) {
+    /** Returns whether the file ends inside a line, as a kill can leave it. */
+    boolean endsInsideALine() {
+        if (size() == 0) {
             return false;
         }
-        try (RandomAccessFile file = new RandomAccessFile(OUTPUT.toFile(), "r")) {
-            file.seek(file.length() - 1);
-            return file.read() != '\n';
+        try (RandomAccessFile content =
+                new RandomAccessFile(file.orElseThrow().path().toFile(), "r")) {
+            content.seek(size() - 1);
+            return content.read() != '\n';
         } catch (IOException notReadable) {
             return false;
         }
     }
 
-    /** Lets the output reach the disk before the cursor file does. */
-    static void sync() {
+    /** Prints all of some records, or none. */
+    void append(Runnable print) {
+        long before = size();
+        if (before != end) {
+            // Something else has changed the file, such as standard error after 2>&1. Its lines must stay.
+            unsavedFrom = before;
+        }
         try {
-            FileDescriptor.out.sync();
-        } catch (SyncFailedException pipeOrTerminal) {
-            // Only a file can be synced.
+            print.run();
+        } catch (CommandFailure e) {
+            throw cut(before, e);
+        } finally {
+            end = size();
+        }
+    }
+
+    /** Lets the output reach the disk, and then saves its place. If either fails, takes back the records since the last save. */
+    void save(Runnable savePlace) {
+        try {
+            sync();
+            savePlace.run();
+            unsavedFrom = end;
+        } catch (CommandFailure e) {
+            throw size() == end ? cut(unsavedFrom, e) : e;
+        }
+    }
+
+    private void sync() {
+        try {
+            if (file.isPresent()) {
+                file.get().channel().force(/* metaData= */ true);
+            }
+        } catch (IOException e) {
+            throw Output.failure(e);
+        }
+    }
+
+    /** Returns the failure that ends the command. */
+    private CommandFailure cut(long size, CommandFailure cause) {
+        try {
+            if (file.isPresent()) {
+                file.get().channel().truncate(size);
+            }
+            return cause;
+        } catch (IOException e) {
+            return new CommandFailure(cause.getMessage() + "; the output file cannot be cut back either. Cut it to "
+                    + size + " bytes before the next run.");
+        }
+    }
+
+    private long size() {
+        try {
+            return file.isPresent() ? file.get().channel().size() : 0;
+        } catch (IOException e) {
+            throw Output.failure(e);
         }
     }
 }

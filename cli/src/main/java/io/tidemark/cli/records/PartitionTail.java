@@ -72,6 +72,10 @@ final class PartitionTail {
         return partition;
     }
 
+    long start() {
+        return start;
+    }
+
     /** Returns how many offsets at the end it leaves out, because a transaction was open when it was created. */
     long heldBack() {
         return highWatermark - end;

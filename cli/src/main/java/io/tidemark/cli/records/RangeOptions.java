@@ -4,8 +4,8 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.TypedTimes;
-import java.time.Clock;
 import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class RangeOptions {
         }
         boolean hasZone = spec.commandLine().getParseResult().hasMatchedOption("--zone");
         try {
-            span = Optional.of(TypedSpan.parse(typed.substring(1), Clock.system(times.zone()), !hasZone));
+            span = Optional.of(TypedSpan.parse(typed.substring(1), times.typedTimes(), !hasZone));
         } catch (InputException e) {
             throw new ParameterException(spec.commandLine(), "--offset: " + e.getMessage());
         }
@@ -49,9 +49,9 @@ final class RangeOptions {
     }
 
     private TypedSpan parse(ZoneOption times) {
-        Optional<Instant> typedFirst = from.map(text -> times.parse("--from", text));
+        Optional<ZonedDateTime> typedFirst = from.map(text -> times.parse("--from", text, Optional.empty()));
         TypedSpan range =
-                span.orElseGet(() -> new TypedSpan(typedFirst, to.map(text -> times.parse("--to", text, typedFirst))));
+                span.orElseGet(() -> TypedSpan.of(typedFirst, to.map(text -> times.parse("--to", text, typedFirst))));
         Optional<Instant> first = range.first();
         Optional<Instant> end = range.end();
         if (first.isPresent() && end.isPresent() && !first.get().isBefore(end.get())) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import java.io.PrintWriter;
@@ -25,7 +26,9 @@ final class RangePrinter {
     private final Optional<ReadPlace> place;
     private final PrintWriter err;
 
+    /** The last printed record of a read backwards, and the first one of another read. */
     private Optional<ReadRecord> previous = Optional.empty();
+
     private boolean hasGaps;
     private boolean hasRisen;
     private boolean hasScannedLong;
@@ -65,6 +68,7 @@ final class RangePrinter {
                         api, selection, place.map(ReadPlace::seenBefore).orElse(Map.of()), maxParallel)) {
             SplitProgress bytes = new SplitProgress(progress, err);
             pages.begin(place.flatMap(ReadPlace::token).or(() -> firstToken), limit);
+            place.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
             for (boolean goesOn = true; goesOn; ) {
                 RecordPage page = pages.take(limit - count);
                 List<ReadRecord> records =
@@ -108,6 +112,14 @@ final class RangePrinter {
             progress.clear();
             if (selection.isBackward() && limit == 1) {
                 previous.flatMap(answer -> newerBefore(answer, pages)).ifPresent(this::warnIfTimeRises);
+            } else if (limit == 1 && place.filter(ReadPlace::isResumed).isEmpty()) {
+                previous.flatMap(answer -> olderBehind(answer, pages)).ifPresent(this::warnOfOlder);
+            }
+        } catch (Output.ClosedException e) {
+            place.ifPresent(ReadPlace::warnOfPipe);
+            // A closed pipe ends the command with status 0, and a later run would not name the gap again.
+            if (place.isEmpty() || !hasGaps) {
+                throw e;
             }
         } finally {
             uncompared.print();
@@ -123,6 +135,8 @@ final class RangePrinter {
                         + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
         if (selection.isBackward()) {
             records.forEach(this::warnIfTimeRises);
+        } else {
+            previous = previous.or(() -> records.stream().findFirst());
         }
     }
 
@@ -136,13 +150,35 @@ final class RangePrinter {
                 .put(
                         "from",
                         Instant.ofEpochMilli(answer.timestampMs()).plusMillis(1).toString());
+        return firstOf(newer, pages).filter(found -> found.offset() < answer.offset());
+    }
+
+    /** Looks between --from and the one record that was printed. On sorted data, no record has such a time. */
+    private Optional<ReadRecord> olderBehind(ReadRecord answer, RangePages pages) {
+        ObjectNode older = selection.query().deepCopy().without("follow");
+        Instant time = Instant.ofEpochMilli(answer.timestampMs());
+        if (!older.has("from") || !Instant.parse(older.path("from").asText()).isBefore(time)) {
+            return Optional.empty();
+        }
+        if (older.path("order").asText().equalsIgnoreCase("partition")) {
+            older.put("partition", answer.partition());
+        }
+        return firstOf(older.put("to", time.toString()), pages);
+    }
+
+    private static Optional<ReadRecord> firstOf(ObjectNode query, RangePages pages) {
         try {
-            return pages.read(newer, 1).records().stream()
-                    .findFirst()
-                    .filter(found -> found.offset() < answer.offset());
+            return pages.read(query, 1).records().stream().findFirst();
         } catch (CommandFailure onlyAWarningIsLost) {
             return Optional.empty();
         }
+    }
+
+    private void warnOfOlder(ReadRecord record) {
+        err.println("tidemark: partition " + record.partition() + " is not sorted by time: offset " + record.offset()
+                + " has the time " + Instant.ofEpochMilli(record.timestampMs())
+                + ", which is nearer to --from than that"
+                + " of the printed record. A partition is read in the order in which it was written.");
     }
 
     private void warnIfTimeRises(ReadRecord record) {
@@ -159,10 +195,29 @@ final class RangePrinter {
 
     private void reportLosses(JsonNode page) {
         for (JsonNode lost : page.path("lost")) {
-            if (lost.path("from_offset").asLong() < lost.path("to_offset").asLong()) {
-                reportGap("partition " + lost.path("partition_id") + ": the offsets from " + lost.path("from_offset")
-                        + " to " + lost.path("to_offset") + " were deleted during the read");
-            }
+            reportLoss(
+                    lost.path("partition_id").asInt(),
+                    lost.path("from_offset").asLong(),
+                    lost.path("to_offset").asLong() - 1);
+        }
+    }
+
+    /** Release 0.10.0 saved only offsets inside its first page. They show a trim, but not a topic that was created again. */
+    private void checkWithoutToken(ReadPlace saved) {
+        err.println(
+                "tidemark: " + saved.name() + " was saved inside the first page, so it cannot show whether the"
+                        + " topic was created again since then. If it was, records are missing: delete that file, and start again.");
+        for (PartitionTail partition : PartitionTail.of(api, selection.source(), selection.filter())) {
+            Optional.ofNullable(saved.seenBefore().get(partition.number()))
+                    .ifPresent(seen -> reportLoss(partition.number(), seen + 1, partition.start() - 1));
+        }
+    }
+
+    private void reportLoss(int partition, long first, long last) {
+        if (first <= last) {
+            reportGap("partition " + partition + ": "
+                    + (first == last ? "offset " + first + " was" : "the offsets " + first + " to " + last + " were")
+                    + " deleted during the read");
         }
     }
 

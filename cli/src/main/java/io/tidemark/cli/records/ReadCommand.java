@@ -143,16 +143,18 @@ public final class ReadCommand implements Runnable {
                     spec.commandLine(),
                     "--key, --where, --filters and --newest cannot begin at an offset. Give a time, or -o end --follow");
         }
-        RecordPrinter printer = output.printer(spec, times.zone());
+        RecordPrinter printer = output.printer(spec, times);
         if (cursorFile.isEmpty()) {
             read(range.parameters(times), printer, needsRange, Optional.empty());
         } else {
+            AppendedOutput appended = new AppendedOutput(Output.of(spec));
             try (ReadPlace place = new ReadPlace(
                     cursorFile.get(),
                     typedSelection(),
                     () -> range.parameters(times),
+                    appended,
                     spec.commandLine().getErr())) {
-                resume(place, printer);
+                resume(place, printer, appended);
             }
         }
         if (hasGaps) {
@@ -182,21 +184,23 @@ public final class ReadCommand implements Runnable {
         return typed;
     }
 
-    private void resume(ReadPlace place, RecordPrinter printer) {
+    private void resume(ReadPlace place, RecordPrinter printer, AppendedOutput appended) {
         if (place.isFinished()) {
-            if (Terminal.showsErrors()) {
-                spec.commandLine().getErr().println("This read has ended. To read again, delete " + place.name() + ".");
-            }
-            return;
-        }
-        if (place.hasPrinted() && !AppendedOutput.isEmptyFile()) {
-            printer.continueOutput();
-        }
-        if (place.isResumed() && AppendedOutput.endsInsideALine()) {
             spec.commandLine()
                     .getErr()
-                    .println("tidemark: the output file ends inside a line. Delete that line; its record comes again.");
-            Output.of(spec).line("");
+                    .println("tidemark: this read has ended at its --to, "
+                            + place.range().get("to") + ", and prints nothing more."
+                            + " For a nightly export, leave --to out. To start again, delete " + place.name() + ".");
+            return;
+        }
+        if (appended.endsInsideALine()) {
+            throw new CommandFailure("The output file ends inside a line, so nothing was written."
+                    + (place.isResumed()
+                            ? " Delete the incomplete record at its end, and run the command again. That record then comes again."
+                            : " Delete that line or end it, and run the command again."));
+        }
+        if (place.hasPrinted() && !appended.isEmptyFile()) {
+            printer.continueOutput();
         }
         try {
             read(place.range(), printer, /* needsRange= */ true, Optional.of(place));

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  * read has passed behind that token.
  *
  * <p><b>What must hold.</b> The place moves only after the output is flushed, so a later run leaves no gap. It is saved at each
- * end but a kill, also after Ctrl-C, so a later run repeats nothing.
+ * end but a kill, also after Ctrl-C, and a file loses what the saved place does not count. So a later run repeats nothing. The
+ * place has a token before the first record is printed, because only a token shows a trim or a new topic.
  */
 final class ReadPlace implements AutoCloseable {
     private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -34,6 +35,7 @@ final class ReadPlace implements AutoCloseable {
 
     private final PrintWriter err;
     private final CursorFile file;
+    private final AppendedOutput output;
     private final boolean isResumed;
     private final Map<Integer, Long> seenBefore = new HashMap<>();
     private final Thread onStop = new Thread(this::saveAtStop, "save-cursor");
@@ -48,8 +50,14 @@ final class ReadPlace implements AutoCloseable {
      * @param typed the options that decide the records, by name. They must be those of the first run.
      * @param range gives the parameters of the API for the typed times; only the first run asks it
      */
-    ReadPlace(Path path, Map<String, String> typed, Supplier<Map<String, String>> range, PrintWriter err) {
+    ReadPlace(
+            Path path,
+            Map<String, String> typed,
+            Supplier<Map<String, String>> range,
+            AppendedOutput output,
+            PrintWriter err) {
         this.err = err;
+        this.output = output;
         this.file = new CursorFile(path);
         try {
             Optional<ObjectNode> saved = file.read();
@@ -150,15 +158,18 @@ final class ReadPlace implements AutoCloseable {
             Consumer<List<ReadRecord>> print) {
         printing.lock();
         try {
-            if (savedAtNanos.isEmpty()) {
-                save();
-            }
-            print.accept(records);
-            Map<Integer, Long> last = new HashMap<>();
-            records.forEach(record -> last.put(record.partition(), record.offset()));
             if (page.has("end_offsets")) {
                 place.put("held_back", page.findValuesAsText("may_be_in_range").contains("true"));
             }
+            if (page.has("page_token")) {
+                place.put("token", page.path("page_token").asText()).put("caught_up", false);
+            }
+            if (savedAtNanos.isEmpty()) {
+                save();
+            }
+            output.append(() -> print.accept(records));
+            Map<Integer, Long> last = new HashMap<>();
+            records.forEach(record -> last.put(record.partition(), record.offset()));
             if (isWhole) {
                 passed.forEach((partition, offset) -> last.merge(partition, offset, Math::max));
                 place.put("finished", page.path("caught_up").asBoolean() && isCompleteAtNextEnd())
@@ -179,8 +190,9 @@ final class ReadPlace implements AutoCloseable {
 
     private void save() {
         if (!written.equals(Optional.of(place))) {
-            AppendedOutput.sync();
-            file.write(place);
+            // After a failure, the output lacks records that the place counts. So nothing may be saved then.
+            written = Optional.empty();
+            output.save(() -> file.write(place));
             written = Optional.of(place.deepCopy());
         }
         savedAtNanos = Optional.of(System.nanoTime());
@@ -196,14 +208,18 @@ final class ReadPlace implements AutoCloseable {
                 printing.lock();
             }
             saveAndRelease();
-            if (hasPrinted() && AppendedOutput.isPipe()) {
-                err.println(
-                        "tidemark: the next run goes on after all that went into the pipe. If this signal has also stopped"
-                                + " the program that reads the pipe, its last records are lost: then delete " + name()
-                                + ".");
-            }
+            warnOfPipe();
+        } catch (CommandFailure e) {
+            err.println("tidemark: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    void warnOfPipe() {
+        if (hasPrinted() && output.isPipe()) {
+            err.println("tidemark: the next run goes on after all that went into the pipe. If this stop has also ended"
+                    + " the program that reads the pipe, its last records are lost: then delete " + name() + ".");
         }
     }
 

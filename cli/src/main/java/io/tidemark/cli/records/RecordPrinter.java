@@ -8,12 +8,14 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.records.ReadRecord.Payload;
 import io.tidemark.topic.NearestName;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,7 +84,7 @@ final class RecordPrinter {
                 description = "print these fields as columns, in place of key and value, such as key,city,user.id")
         List<String> fields = new ArrayList<>();
 
-        RecordPrinter printer(CommandSpec spec, ZoneId zone) {
+        RecordPrinter printer(CommandSpec spec, ZoneOption times) {
             List<String> names = fields.stream()
                     .map(String::strip)
                     .map(Condition::textOf)
@@ -93,6 +95,7 @@ final class RecordPrinter {
                         spec.commandLine(),
                         "--fields needs names such as city,user.id, and the format table, csv or jsonl");
             }
+            ZoneId zone = format == Format.TABLE || format == Format.CSV ? times.zone() : ZoneOffset.UTC;
             return new RecordPrinter(Output.of(spec), format, names, zone, Terminal.showsOutput());
         }
     }

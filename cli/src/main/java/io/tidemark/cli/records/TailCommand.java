@@ -58,7 +58,7 @@ public final class TailCommand implements Runnable {
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
         }
         List<PartitionTail> partitions = PartitionTail.of(connection.connect(), source, filter);
-        RecordPrinter printer = output.printer(spec, times.zone());
+        RecordPrinter printer = output.printer(spec, times);
         printer.print(partitions.parallelStream()
                 .map(partition -> partition.last(count))
                 .reduce(List.of(), this::newest));

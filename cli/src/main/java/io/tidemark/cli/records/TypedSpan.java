@@ -2,9 +2,9 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.TypedTimes;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.Optional;
 
 /** A span of time as users of rpk type it after {@code -o @}: a first time, and perhaps a colon and an end. */
@@ -14,15 +14,19 @@ record TypedSpan(Optional<Instant> first, Optional<Instant> end) {
 
     private static final String DAY = "\\d{4}(-\\d\\d){0,2}";
 
+    static TypedSpan of(Optional<ZonedDateTime> first, Optional<ZonedDateTime> end) {
+        return new TypedSpan(first.map(ZonedDateTime::toInstant), end.map(ZonedDateTime::toInstant));
+    }
+
     /**
      * Throws {@link InputException} if the text is no such span.
      *
-     * @param daysAreUtc whether a date without a time is in UTC, as in rpk, and not in the zone of the clock
+     * @param daysAreUtc whether a date without a time is in UTC, as in rpk, and not in the zone of other times
      */
-    static TypedSpan parse(String text, Clock clock, boolean daysAreUtc) {
-        Reader reader = new Reader(clock, daysAreUtc);
+    static TypedSpan parse(String text, TypedTimes times, boolean daysAreUtc) {
+        Reader reader = new Reader(times, daysAreUtc);
         try {
-            return new TypedSpan(Optional.of(reader.time(text, clock.instant())), Optional.empty());
+            return of(Optional.of(reader.time(text, times.now())), Optional.empty());
         } catch (InputException notOneTime) {
             // A time can have colons too.
             for (int colon = text.lastIndexOf(':'); colon >= 0; colon = text.lastIndexOf(':', colon - 1)) {
@@ -35,24 +39,23 @@ record TypedSpan(Optional<Instant> first, Optional<Instant> end) {
         }
     }
 
-    private record Reader(Clock clock, boolean daysAreUtc) {
+    private record Reader(TypedTimes times, boolean daysAreUtc) {
         Optional<TypedSpan> span(String from, String to) {
             try {
-                Instant now = clock.instant();
-                Optional<Instant> first = from.isEmpty() ? Optional.empty() : Optional.of(time(from, now));
+                ZonedDateTime now = times.now();
+                Optional<ZonedDateTime> first = from.isEmpty() ? Optional.empty() : Optional.of(time(from, now));
                 if (to.isEmpty() || to.equals("end")) {
-                    return Optional.of(new TypedSpan(first, Optional.empty()));
+                    return Optional.of(of(first, Optional.empty()));
                 }
-                Instant base = from.startsWith("-") && to.matches(LENGTH) ? now : first.orElse(now);
-                return Optional.of(new TypedSpan(first, Optional.of(time(to, base))));
+                ZonedDateTime base = from.startsWith("-") && to.matches(LENGTH) ? now : first.orElse(now);
+                return Optional.of(of(first, Optional.of(time(to, base))));
             } catch (InputException e) {
                 return Optional.empty();
             }
         }
 
-        /** @param base gives a time of day its date, and a length its start */
-        Instant time(String text, Instant base) {
-            TypedTimes times = new TypedTimes(clock);
+        /** @param base gives a time of day its date and zone, and a length its start */
+        ZonedDateTime time(String text, ZonedDateTime base) {
             if (text.matches(LENGTH)) {
                 return base.plus(Duration.between(times.parse("-" + text), times.parse("now")));
             }

@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Clock;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +28,9 @@ class TypedTimesTest {
         "1970, 1970-01-01T00:00:00Z",
         "2022-05 UTC, 2022-05-01T00:00:00Z",
         "2017-10 America/Asuncion, 2017-10-01T04:00:00Z",
+        "2024-09-08 America/Santiago, 2024-09-08T04:00:00Z",
+        "2024-04-26 Africa/Cairo, 2024-04-25T22:00:00Z",
+        "2024-11-03 America/Havana, 2024-11-03T04:00:00Z",
         "2026-05-20, 2026-05-19T22:00:00Z",
         "2026-05-20 UTC, 2026-05-20T00:00:00Z",
         "2026-05-20 16:00, 2026-05-20T14:00:00Z",
@@ -65,12 +75,54 @@ class TypedTimesTest {
                 "25:00",
                 "1969-01-01",
                 "16:00 Mars/Base",
+                "2024-09-08 00:30 America/Santiago",
                 "2026-10-25 02:30"
             })
     void unclearTimeIsRefusedWithExamples(String typed) {
         assertThatThrownBy(() -> times.parse(typed))
                 .isInstanceOf(InputException.class)
                 .hasMessageContaining(TypedTimes.EXAMPLES);
+    }
+
+    /** The clocks of Santiago, Cairo or Havana skip or repeat midnight. Samoa has skipped a whole day. */
+    @Test
+    void dateIsTheFirstMomentOfItsDayInEachZoneWhoseClocksChangeAtMidnight() {
+        Instant end = Instant.parse("2038-01-01T00:00:00Z");
+        int days = 0;
+        Set<ZoneRules> tried = new HashSet<>();
+        for (String name : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
+            ZoneId zone = ZoneId.of(name);
+            ZoneOffsetTransition change =
+                    tried.add(zone.getRules()) ? zone.getRules().nextTransition(Instant.ofEpochSecond(200_000)) : null;
+            for (;
+                    change != null && change.getInstant().isBefore(end);
+                    change = zone.getRules().nextTransition(change.getInstant())) {
+                for (LocalDate day : new HashSet<>(List.of(
+                        change.getDateTimeBefore().toLocalDate(),
+                        change.getDateTimeAfter().toLocalDate()))) {
+                    if (zone.getRules().getValidOffsets(day.atStartOfDay()).size() != 1) {
+                        assertBeginsTheDay(day, zone);
+                        days++;
+                    }
+                }
+            }
+        }
+        assertThat(days).isGreaterThan(1_000);
+    }
+
+    private static void assertBeginsTheDay(LocalDate day, ZoneId zone) {
+        Instant nextNoon = day.plusDays(1).atTime(12, 0).atZone(zone).toInstant();
+        TypedTimes local = new TypedTimes(Clock.fixed(nextNoon, zone));
+
+        Instant first = local.parse(day.toString());
+
+        assertThat(LocalDate.ofInstant(first, zone)).as("%s in %s", day, zone).isAfterOrEqualTo(day);
+        for (long secondsBefore : List.of(1, 1_800, 3_600)) {
+            assertThat(LocalDate.ofInstant(first.minusSeconds(secondsBefore), zone))
+                    .as("%s in %s", day, zone)
+                    .isBefore(day);
+        }
+        assertThat(local.parse("yesterday")).isEqualTo(first);
     }
 
     @Test

@@ -1,0 +1,229 @@
+package io.tidemark.cli.records;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Exhaustive;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.client.NewRecord;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.Topic;
+import io.tidemark.store.ConditionWaiter;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code read --cursor-file} when its output is a file. All 600 records of the topic fit into the first page. */
+class CursorFileIT {
+    private static final String VALUES = "--format=value";
+
+    /** A value has 100 bytes with its last line end. So this is room for 250 values and a half. */
+    private static final int ROOM = 25_050;
+
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    @AutoClose
+    private static final Tidemark CLIENT =
+            Tidemark.builder().url(SERVER.url().toString()).connect();
+
+    private final String topic = "orders-" + UUID.randomUUID();
+
+    @TempDir
+    Path directory;
+
+    private Export export;
+
+    @BeforeEach
+    void createTopic() {
+        Topic created = CLIENT.topic(topic);
+        created.create(1, "forever");
+        created.writeAll(
+                IntStream.range(0, 600).mapToObj("%049d\n%<049d"::formatted).toList());
+        export = new Export(directory, "orders", SERVER.url().toString(), topic);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "250, 485, the offsets 200 to 484 were deleted",
+        "50, 2, the offsets 0 to 1 were deleted",
+        "250, 201, offset 200 was deleted"
+    })
+    void trimAfterAStopInsideTheFirstPageFailsAndNamesTheLastDeletedOffset(int fitting, int firstKept, String loss) {
+        export.runWithRoomFor(fitting * 100L, VALUES);
+        command("topics", "trim", topic, "--yes", "--offset=" + firstKept);
+
+        CommandResult next = export.run(VALUES);
+
+        assertThat(next.status()).isEqualTo(1);
+        assertThat(next.err()).contains("partition 0: " + loss);
+        assertThat(next.out()).endsWith(command("read", topic, VALUES));
+    }
+
+    @Test
+    void newTopicAfterAStopInsideTheFirstPageIsRefused() {
+        String printed = export.runWithRoomFor(ROOM, VALUES).out();
+        command("topics", "delete", topic, "--yes");
+        createTopic();
+
+        CommandResult next = export.run(VALUES);
+
+        assertThat(next.status()).isEqualTo(1);
+        assertThat(next.err()).contains("deleted and created again", "Delete this file to start again");
+        assertThat(next.out()).isEqualTo(printed);
+    }
+
+    @Test
+    void trimOfAPartitionThatWasAddedAfterTheLastRunFails() {
+        export.run(VALUES);
+        command("topics", "configure", topic, "--partitions=2");
+        CLIENT.topic(topic)
+                .writeAll(Stream.of("a", "b", "c")
+                        .map(value -> NewRecord.of(value).partition(1)));
+        command("topics", "trim", topic, "--yes", "--partition=1", "--offset=2");
+
+        CommandResult next = export.run(VALUES);
+
+        assertThat(next.status()).isEqualTo(1);
+        assertThat(next.err()).contains("partition 1: the offsets 0 to 1 were deleted");
+        assertThat(next.out()).endsWith("599\nc\n");
+    }
+
+    @Test
+    void finishedReadSaysSoEachTimeAndNamesTheCure() {
+        CommandResult first = export.run("--to=2099-01-01T00:00Z");
+
+        for (int night = 2; night <= 3; night++) {
+            CommandResult later = export.run("--to=2099-01-01T00:00Z");
+
+            assertThat(later.status()).isZero();
+            assertThat(later.out()).isEqualTo(first.out());
+            assertThat(later.err())
+                    .contains("has ended", "For a nightly export, leave --to out")
+                    .hasLineCount(1);
+        }
+        assertThat(first.err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--format=jsonl", "--format=csv", VALUES})
+    void fullDiskLeavesWholeRecordsAndWhatTheFileHadBefore(String format) throws IOException {
+        Files.writeString(export.out(), "before\n");
+
+        CommandResult inFirstLine = export.runWithRoomFor(10, format);
+        CommandResult later = export.runWithRoomFor(2 * ROOM, format);
+        CommandResult last = export.run(format);
+
+        assertThat(inFirstLine)
+                .isEqualTo(new CommandResult(
+                        1, "before\n", "tidemark: The output cannot be written: No space left on device\n"));
+        assertThat(later.status()).isEqualTo(1);
+        assertThat(later.out()).hasSizeGreaterThan(ROOM).endsWith("\n");
+        assertThat(last).isEqualTo(new CommandResult(0, "before\n" + command("read", topic, format), ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outputThatEndsInsideALineIsRefusedAndStaysAsItIs(boolean hasRunBefore) throws IOException {
+        String whole = export.runWithRoomFor(hasRunBefore ? ROOM : 0, VALUES).out();
+        if (!hasRunBefore) {
+            Files.delete(export.cursor());
+        }
+        Files.writeString(export.out(), "half", APPEND);
+
+        CommandResult refused = export.run(VALUES);
+        Files.writeString(export.out(), whole);
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.out()).isEqualTo(whole + "half");
+        assertThat(refused.err()).contains("ends inside a line", "Delete");
+        assertThat(export.run(VALUES)).isEqualTo(new CommandResult(0, command("read", topic, VALUES), ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a line of another program\n"})
+    void cursorFileThatCannotBeSavedTakesBackOnlyItsOwnUnsavedRecords(String other) throws IOException {
+        Path obstacle = directory.resolve("orders.cursor.new");
+        try (UnreliableProxy proxy = new UnreliableProxy(export.url(), request -> Fate.FORWARD)) {
+            proxy.rewrite(text -> text.replaceAll("\"limit\":\\d+", "\"limit\":300"));
+            proxy.refuse(403, request -> request.contains("page_token") && blockAfterFirstPage(obstacle, other));
+
+            CommandResult failed = new Export(directory, "orders", proxy.url(), topic).run(VALUES, "--parallel=1");
+
+            assertThat(failed.status()).isEqualTo(1);
+            assertThat(failed.err()).contains("orders.cursor cannot be used");
+            assertThat(failed.out()).endsWith(other);
+        }
+        Files.delete(obstacle);
+        if (other.isEmpty()) {
+            assertThat(export.run(VALUES).out()).isEqualTo(command("read", topic, VALUES));
+        }
+    }
+
+    /** A directory in the place of the next cursor file stands for a full disk. Refuses no request. */
+    private boolean blockAfterFirstPage(Path obstacle, String otherOutput) {
+        try {
+            ConditionWaiter.holds(
+                    "the first page is printed", () -> export.out().toFile().length() == 30_000);
+            Files.writeString(export.out(), otherOutput, APPEND);
+            Files.createDirectory(obstacle);
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    @Exhaustive
+    void processWhoseFileCannotGrowCutsItBack() throws IOException, InterruptedException {
+        String read = "tidemark read " + topic + " --format csv --cursor-file orders.cursor >> orders.out";
+
+        CommandResult failed = CommandProcess.run(directory, export.url(), "ulimit -f 40; " + read);
+
+        assertThat(failed.status()).isEqualTo(1);
+        assertThat(failed.err()).contains("The output cannot be written");
+        assertThat(Files.readString(export.out())).hasLineCount(1 + 2 * 200);
+        assertThat(export.run("--format=csv").out()).isEqualTo(command("read", topic, "--format=csv"));
+    }
+
+    @Test
+    @Exhaustive
+    void closedPipeWarnsThatItsLastRecordsMayBeLostAndFailsAfterALoss() throws IOException, InterruptedException {
+        // The records are more than a pipe holds.
+        CLIENT.topic(topic)
+                .writeAll(IntStream.range(0, 600).mapToObj(i -> "x".repeat(500)).toList());
+        String read = "tidemark read " + topic + " --cursor-file orders.cursor | head -n 150";
+
+        CommandResult closed = CommandProcess.run(directory, export.url(), read);
+        command("topics", "trim", topic, "--yes", "--offset=700");
+        CommandResult next = CommandProcess.run(directory, export.url(), read);
+
+        assertThat(closed.status()).isZero();
+        assertThat(closed.err()).contains("the next run goes on after all that went into the pipe");
+        assertThat(next.status()).isEqualTo(1);
+        assertThat(next.err()).contains("to 699 were deleted");
+    }
+
+    private static String command(String name, String... words) {
+        CommandResult result = CommandResult.of(
+                name,
+                Stream.concat(Stream.of(words), Stream.of("--url=" + SERVER.url()))
+                        .toArray(String[]::new));
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out();
+    }
+}

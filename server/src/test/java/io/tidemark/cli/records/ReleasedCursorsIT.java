@@ -1,0 +1,88 @@
+package io.tidemark.cli.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Exhaustive;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.server.LocalServer;
+import io.tidemark.server.ServerOptions;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goes on with the cursor files that release 0.10.0 has written. {@code write-cursors.sh} beside the archive says how. */
+@Exhaustive
+final class ReleasedCursorsIT {
+    private static final String VALUES = "--format=value";
+
+    @TempDir
+    Path directory;
+
+    @AutoClose
+    private LocalServer server;
+
+    @BeforeEach
+    void startOnTheReleasedData() throws IOException, StartupException {
+        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("cursors-0.10.0.zip"))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(directory.resolve(entry.getName()));
+                } else {
+                    Files.copy(zip, directory.resolve(entry.getName()));
+                }
+            }
+        }
+        server = LocalServer.start(ServerOptions.DEFAULT
+                .withPort(0)
+                .withKafkaPort(0)
+                .withLocation(new StorageBackend.Directory(directory.resolve("data"))));
+    }
+
+    @Test
+    void eachReadGoesOnAtItsPlace() throws IOException {
+        CommandResult.of("write", "orders", "%098d.".formatted(600), "--url=" + server.url());
+        // That release has left 56 records behind its place.
+        Files.writeString(export("first-page").out(), values(0, 200));
+
+        CommandResult withoutToken = export("first-page").run(VALUES);
+        CommandResult finished = export("finished").run(VALUES, "--to=now");
+
+        assertThat(export("caught-up").run(VALUES)).isEqualTo(new CommandResult(0, values(0, 601), ""));
+        assertThat(export("after-a-page").run(VALUES)).isEqualTo(new CommandResult(0, values(0, 601), ""));
+        assertThat(finished.out()).isEqualTo(values(0, 600));
+        assertThat(finished.err()).contains("leave --to out");
+        assertThat(withoutToken.status()).isZero();
+        assertThat(withoutToken.out()).isEqualTo(values(0, 601));
+        assertThat(withoutToken.err()).contains("cannot show whether the topic was created again");
+        assertThat(export("first-page").run(VALUES)).isEqualTo(new CommandResult(0, values(0, 601), ""));
+    }
+
+    @Test
+    void trimBehindAPlaceWithoutATokenFails() {
+        CommandResult.of("topics", "trim", "orders", "--yes", "--offset=485", "--url=" + server.url());
+
+        CommandResult result = export("first-page").run(VALUES);
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("partition 0: the offsets 200 to 484 were deleted");
+        assertThat(result.out()).endsWith(values(485, 600));
+    }
+
+    private Export export(String name) {
+        return new Export(directory, name, server.url().toString(), "orders");
+    }
+
+    private static String values(int from, int end) {
+        return IntStream.range(from, end).mapToObj("%098d.\n"::formatted).collect(Collectors.joining());
+    }
+}
