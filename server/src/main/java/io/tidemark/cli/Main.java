@@ -11,6 +11,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.HashSet;
@@ -70,7 +71,7 @@ public final class Main {
         prepare(List.of(arguments));
         int status = run(
                 List.of(arguments),
-                new Output(new FileOutputStream(FileDescriptor.out)),
+                new Output(new FileOutputStream(FileDescriptor.out), Path.of("/dev/stdout")),
                 new PrintWriter(System.err, true));
         // The commands "local" and "page" return when they are ready. Their threads must go on.
         if (status != ExitCode.OK) {
