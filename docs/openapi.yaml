@@ -216,7 +216,8 @@ paths:
       summary: Add partitions to a topic
       description: |
         The new partitions are empty. Records with keys can go to other partitions than before, because the partition of
-        a key depends on the number of partitions.
+        a key depends on the number of partitions. A subscription or a reader that is behind can then get the newer
+        records of a key before its older ones.
       requestBody:
         required: true
         content:

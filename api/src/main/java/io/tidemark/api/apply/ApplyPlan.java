@@ -27,6 +27,10 @@ public final class ApplyPlan {
     private static final int REQUESTS_AT_ONCE = 16;
 
     private final ClusterApi api;
+    public static final String MOVED_KEYS =
+            "more partitions move the keys. A subscription or a reader that is behind can"
+                    + " get the newer records of a key before its older ones, and compaction keeps an old value in its old partition.";
+
     private final ClusterView view;
     private final List<Entry> topics;
     private final List<String> warnings = new ArrayList<>();

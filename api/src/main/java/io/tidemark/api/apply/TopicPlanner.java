@@ -120,6 +120,7 @@ final class TopicPlanner {
         }
         String change = "partitions " + partitions + " -> " + wanted;
         requireConsent(topic, MORE_PARTITIONS, change + " sends keys to other partitions, and cannot be undone");
+        plan.warn(topic, ApplyPlan.MOVED_KEYS);
         ObjectNode body = StrictJsonMapper.object().put("partitions_count", wanted);
         plan.add(Phase.TOPIC, topic, change, "PATCH", topic.path(), body);
     }

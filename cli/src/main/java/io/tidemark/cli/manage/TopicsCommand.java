@@ -2,6 +2,7 @@ package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.tidemark.api.apply.ApplyPlan;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
@@ -130,7 +131,7 @@ public final class TopicsCommand implements Runnable {
             @Option(
                             names = {"-p", "--partitions"},
                             paramLabel = "N",
-                            description = "the new, higher number of partitions")
+                            description = "the new, higher number of partitions; keys then go to other partitions")
                     Optional<Integer> partitions) {
         ConfigChanges changes = ConfigChanges.of(configs, resets, listing);
         if (changes.isEmpty() && partitions.isEmpty()) {
@@ -149,6 +150,7 @@ public final class TopicsCommand implements Runnable {
                     ApiCall.topicPath(topic),
                     JsonNodeFactory.instance.objectNode().put("partitions_count", partitions.get())));
             listing.say("The topic " + topic + " has " + partitions.get() + " partitions.");
+            listing.warn(ApplyPlan.MOVED_KEYS);
         }
     }
 

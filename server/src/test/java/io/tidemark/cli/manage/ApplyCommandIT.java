@@ -39,6 +39,18 @@ final class ApplyCommandIT {
     }
 
     @Test
+    void morePartitionsWarnThatKeysMoveAlsoInADryRun() throws IOException {
+        String file = "{'topics':{'growing':{'partitions':@,'allow':['more_partitions']}}}";
+        assertThat(apply(file.replace("@", "1"), false).err()).doesNotContain("move the keys");
+
+        assertThat(apply(file.replace("@", "10"), true).err())
+                .contains("topics.growing: more partitions move the keys");
+        assertThat(apply(file.replace("@", "10"), false).err())
+                .contains("topics.growing: more partitions move the keys");
+        assertThat(apply(file.replace("@", "10"), false).err()).doesNotContain("move the keys");
+    }
+
+    @Test
     void whatWasTakenOutOfTheFileIsNamed() throws IOException {
         String caller = "'start':'latest','function':'" + SERVER.url() + "/'";
         String all = """

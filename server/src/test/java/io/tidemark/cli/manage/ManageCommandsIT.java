@@ -40,6 +40,19 @@ class ManageCommandsIT {
     }
 
     @Test
+    void morePartitionsWarnThatKeysMove() {
+        run("topics create growing --partitions 1");
+
+        CommandResult grown = result("topics configure growing --partitions 10");
+
+        assertThat(grown.status()).isZero();
+        assertThat(grown.out()).isEqualTo("The topic growing has 10 partitions.\n");
+        assertThat(grown.err()).contains("more partitions move the keys", "before its older ones");
+        assertThat(result("topics configure growing --partitions 2").err()).doesNotContain("move the keys");
+        assertThat(result("topics configure growing retention.ms=-1").err()).isEmpty();
+    }
+
+    @Test
     void topicIsCreatedConfiguredAndDeleted() {
         run("topics create orders --partitions 2 retention.ms=-1 segment.ms=60000");
         assertThat(result("topics create orders").err()).contains("exists");
