@@ -3,6 +3,7 @@ package io.tidemark.server.page;
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.Nightly;
 import io.tidemark.cli.records.SearchCases;
@@ -94,6 +95,38 @@ class FindPageIT extends PageWithLogins {
             user.fill("Search", "borough=brent and n>1");
             seesOffsets("2");
         }
+    }
+
+    @Test
+    void noControlOfTheRecordsHasARowOfItsOwnOnALaptopAndAPhoneShowsCurlAmongTheOptions() throws IOException {
+        String topic = newTopic("wide", 12);
+        write(topic, 0, 0, text("k"), "{'city':'Oslo'}");
+        open(ADMIN, "topics/" + topic);
+        user.sees(".records", "Oslo");
+        user.looksAt("controls");
+
+        for (int width : List.of(1360, 1280)) {
+            browser.resize(width, 860);
+
+            assertThat(controlsBelow("input[type=search]"))
+                    .as("at %d pixels", width)
+                    .isEmpty();
+            assertThat(controlsBelow("[role=status]")).as("at %d pixels", width).isEmpty();
+            assertThat(user.buttons()).contains("Copy query as curl");
+        }
+        browser.resize(375, 860);
+        assertThat(user.buttons()).doesNotContain("Copy query as curl");
+        user.click("Options");
+        assertThat(user.buttons()).contains("Copy query as curl");
+        user.looksAt("controls-with-options");
+    }
+
+    /** Returns the controls that belong beside an element, and have wrapped below it. */
+    private JsonNode controlsBelow(String selector) {
+        return browser.run("""
+            (first => [...first.parentElement.querySelectorAll('button, select, input')]
+              .filter(each => each.getBoundingClientRect().top >= first.getBoundingClientRect().bottom).map(each => each.innerText)
+            )(document.querySelector('#panel-0 %s'))""".formatted(selector));
     }
 
     /** The page shows a reason later than the empty table, so a test cannot wait for none. */
