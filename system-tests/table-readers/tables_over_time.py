@@ -304,7 +304,7 @@ def check_change_data(server: Server) -> None:
         place = {"partition_id": number // 3, "timestamp": f"2026-05-20T00:00:0{number}Z"}
         server.call(f"{TOPICS}/{topic}/records", json.loads(line) | place)
     server.update(topic)
-    for_athena = re.findall(r"```sql\n(.*?)```", Path("docs/tables.md").read_text(), re.DOTALL)[1]
+    for_athena = re.findall(r"```sql\n(.*?)```", Path("docs/reference/tables.md").read_text(), re.DOTALL)[1]
     for query in (f"SELECT after.* FROM latest.{topic}", for_athena):
         assert sorted((row["id"], row["city"]) for row in server.sql(topic, query)) == [(1, "Turin"), (3, "Riga")]
     print("tables: both queries give the current rows of change data after the key has changed its type")
@@ -327,7 +327,7 @@ def check_compacted(server: Server) -> None:
     assert len(seen) == 600 and len(left) < 300, (len(seen), len(left))
     server.assert_rows(topic, [seen[place] for place in sorted(seen)])
     state = without_nulls({record.key(): record.value() for record in left})
-    for_athena = re.findall(r"```sql\n(.*?)```", Path("docs/tables.md").read_text(), re.DOTALL)[0]
+    for_athena = re.findall(r"```sql\n(.*?)```", Path("docs/reference/tables.md").read_text(), re.DOTALL)[0]
     for source in (f"latest.{topic}", f"({for_athena})"):
         rows = server.sql(topic, f"SELECT kafka_key, coalesce(kafka_value_bytes, encode(kafka_value)) FROM {source}")
         assert sorted(tuple(row.values()) for row in rows) == sorted(state.items())
