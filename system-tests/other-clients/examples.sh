@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
-# Runs the producers and consumers of docs/examples. Each consumer must print the records of both producers.
-# usage: examples.sh PYTHON ADDRESS DIRECTORY     the directory has kafkajs in its node_modules
+# Follows docs/kafka-clients.md, and runs the producers and consumers of docs/examples. Each consumer must print the records of both producers.
+# usage: examples.sh PYTHON ADDRESS DIRECTORY URL     the directory has kafkajs in its node_modules
 set -euo pipefail
-python=$1 address=$2 directory=$3
+python=$1 address=$2 directory=$3 url=$4
+
+sed "s/127.0.0.1:9092/$address/" docs/kafka-clients.md >"$directory/guide.md"
+TIDEMARK_URL=$url sh docs/session.sh "$directory/guide.md"
+
 cp docs/examples/{produce,consume}.mjs "$directory"
 
 "$python" docs/examples/produce.py "$address" >/dev/null
