@@ -91,9 +91,9 @@ final class LocalCommand implements Callable<Integer> {
             names = "--advertise",
             paramLabel = "HOST:PORT",
             converter = Address.class,
-            description = "address at which Kafka clients, and the server itself, reach the Kafka port (default: the"
-                    + " address of --host, or 127.0.0.1 for 0.0.0.0). With --table, servers with this option share"
-                    + " the consumer groups; without it, they have no groups")
+            description = "address at which Kafka clients, other servers and the server itself reach the Kafka port"
+                    + " (default: the address of --host, or 127.0.0.1 for 0.0.0.0). With --table, servers with this"
+                    + " option share the consumer groups; without it, they have no groups")
     Optional<InetSocketAddress> advertised = Optional.empty();
 
     @Option(
@@ -153,8 +153,9 @@ final class LocalCommand implements Callable<Integer> {
             names = "--log-level",
             paramLabel = "LEVEL",
             converter = Level.class,
-            description = "error, warn, info or debug; the log goes to standard error (default warn). The levels info"
-                    + " and debug log each HTTP request")
+            description = "error, warn, info or debug; the log goes to standard error (default warn). All levels but"
+                    + " error log who has changed a topic, a user or a group. The levels info and debug also log each"
+                    + " HTTP request")
     Optional<LogLevel> logLevel = Optional.empty();
 
     @Option(
