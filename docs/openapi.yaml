@@ -31,7 +31,7 @@ info:
     and the request may have taken effect.
 
     **Logins.** A server with `--tls-cert` needs a user's password or a token for everything but `/healthz`. Each operation
-    needs the ACLs that Kafka asks for the same work; `docs/security.md` lists them. Lists leave out what the user may not see.
+    needs the ACLs that Kafka asks for the same work; `docs/reference/permissions.md` lists them. Lists leave out what the user may not see.
     Answers name the user in the header `Tidemark-User`, percent-encoded. An API Gateway uses IAM or its own tokens instead.
     Status 429 means that a password was not checked, or with `error_code` 42901 that the user has exceeded a quota. Send the
     request again after `Retry-After`.

@@ -318,7 +318,7 @@ class KafkaLoginIT {
         site.start();
         String url = "http://127.0.0.1:" + site.getAddress().getPort() + "/token";
         System.setProperty(BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG, url);
-        String guide = Files.readString(Path.of("../docs/security.md"));
+        String guide = Files.readString(Path.of("../docs/reference/server.md"));
         int start = guide.indexOf("\nsasl.mechanism=OAUTHBEARER");
         Properties settings = new Properties();
         settings.putAll(secure.clientSettings(ADMIN));

@@ -78,7 +78,8 @@ final class RequestsWithoutRightsIT {
         tested.put(ApiKeys.SASL_HANDSHAKE, (int) ApiKeys.SASL_HANDSHAKE.latestVersion());
 
         assertThat(tested).isEqualTo(served);
-        assertThat(ServedRequestsIT.listedRequests("Permissions")).containsExactlyInAnyOrderElementsOf(served.keySet());
+        assertThat(ServedRequestsIT.listedRequests("reference/permissions.md", "ACLs on a server"))
+                .containsExactlyInAnyOrderElementsOf(served.keySet());
     }
 
     @Test

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the lists in {@code docs/internals/protocol.md} true. */
 final class ServedRequestsIT {
+    private static final String PROTOCOL = "internals/protocol.md";
+
     private final TestServer server = new TestServer();
 
     @AfterEach
@@ -39,8 +41,9 @@ final class ServedRequestsIT {
         Set<ApiKeys> others = EnumSet.copyOf(ApiKeys.clientApis());
         others.removeAll(served);
 
-        assertThat(listedRequests("Served requests")).containsExactlyInAnyOrderElementsOf(served);
-        assertThat(listedRequests("Requests that are not served")).containsExactlyInAnyOrderElementsOf(others);
+        assertThat(listedRequests(PROTOCOL, "Served requests")).containsExactlyInAnyOrderElementsOf(served);
+        assertThat(listedRequests(PROTOCOL, "Requests that are not served"))
+                .containsExactlyInAnyOrderElementsOf(others);
     }
 
     @Test
@@ -76,8 +79,8 @@ final class ServedRequestsIT {
         }
     }
 
-    static List<ApiKeys> listedRequests(String heading) throws IOException {
-        String section = section("internals/protocol.md", heading);
+    static List<ApiKeys> listedRequests(String page, String heading) throws IOException {
+        String section = section(page, heading);
         return Stream.of(ApiKeys.values())
                 .filter(api -> section.contains("`" + api.name + "`"))
                 .toList();
