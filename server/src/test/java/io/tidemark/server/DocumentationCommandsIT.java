@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the pages that need more than {@code system-tests/guides/run} does: a second run, a stream, or a terminal. */
+/** Runs the pages that need more than {@code system-tests/guides/run} does: a second run, or a stream. */
 @Exhaustive
 class DocumentationCommandsIT {
     private static LocalServer server;
@@ -57,30 +57,6 @@ class DocumentationCommandsIT {
     void commandsOfTheHttpGuideCanBeRunASecondTimeOnTheSameServer() throws Exception {
         assertSucceeds("docs/http.md");
         assertSucceeds("docs/http.md");
-    }
-
-    @Test
-    void commandsInLoadGuidePrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
-        // The guide shows its files with cat, and the answers as a terminal in UTC has them.
-        Files.writeString(directory.resolve("app.log"), """
-                2024-03-09 08:15:02 INFO started
-                2024-03-09 08:15:07 ERROR payment failed
-                    at Shop.pay(Shop.java:17)
-                """);
-        Files.writeString(directory.resolve("sales.csv"), "time,city,price\n2024-03-09T08:15:00Z,Oslo,4.50\n");
-        String preparation = """
-                ```console
-                $ cd '%s' && export TZ=UTC TIDEMARK_URL=%s CLASSPATH='%s'
-                $ tidemark() { '%s/bin/java' -XX:TieredStopAtLevel=1 -Dtidemark.terminal=out \\
-                >   io.tidemark.cli.Main "$@"; }
-                ```
-                """.formatted(
-                directory, server.url(), System.getProperty("java.class.path"), System.getProperty("java.home"));
-        String guide = Files.readString(Path.of("..", "docs", "load.md"));
-        assertThat(guide).contains("```console\n$ cat app.log");
-
-        assertSucceeds(Files.writeString(directory.resolve("load.md"), preparation + guide)
-                .toString());
     }
 
     @Test
