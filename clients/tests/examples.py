@@ -23,7 +23,7 @@ from pathlib import Path
 
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
 RECIPES = "docs/conditional-writes.md"
-PAGES += ["docs/sources.md", "docs/copy.md", RECIPES]
+PAGES += ["docs/writing.md", "docs/reference/clients.md", "docs/sources.md", "docs/copy.md", RECIPES]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 FULL = "--full" in sys.argv
 KILLS = 20 if FULL else 5
@@ -68,7 +68,8 @@ def check_types():
         return sorted(map(str, Path("examples").glob("*." + extension)))
 
     Path("examples/Invoke.java").write_text(INVOKE_JAVA)
-    mypy = ["venv/bin/python", "-m", "mypy", "--strict", "--allow-untyped-defs", "--no-error-summary"]
+    mypy = [*os.environ["CASES_MYPY"].split(), "--python-executable", "venv/bin/python"]
+    mypy += ["--strict", "--allow-untyped-defs", "--no-error-summary"]
     checks = {
         "python": [*mypy, *files("py")],
         "typescript": ["npx", "tsc", "--strict", "--module", "nodenext", "--target", "es2022", *files("ts")],
@@ -390,6 +391,21 @@ def run_cloudwatch_logs(root):
     print("libraries: the function for CloudWatch Logs stores each line once, with its own time")
 
 
+def run_first_order():
+    assert output(command("python", "first_order")) == "o-17 {'item': 'tea'}\n"
+    call("DELETE", "/topics/orders")
+
+
+def run_writing():
+    assert "offset=0" in output(command("python", "write_ticket"))
+    offsets = [output(command("python", "write_once", {"id": each})) for each in ("t-18", "t-18", "t-19")]
+    assert offsets == ["1\n", "1\n", "2\n"], offsets
+    shown = Path("examples/write_too_much.py").read_text().rpartition("# ")[2]
+    assert output(command("python", "write_too_much")) == shown
+    assert [each["value"]["data"] for each in stored_in("tickets")[3:]] == ["4A", "4B"]
+    print("libraries: a repeated event is stored once, and a failed write names its records")
+
+
 def run_enqueue_job():
     call("POST", "/topics", {"topic_name": "jobs"})
     for job in ("remind-1", "remind-1", "remind-2"):
@@ -410,6 +426,8 @@ if __name__ == "__main__":
     run_account()
     run_chat()
     if "python" in LANGUAGES:
+        run_first_order()
+        run_writing()
         run_search_in_threads()
         run_claim_name()
         run_copy(Path(sys.argv[1]))
