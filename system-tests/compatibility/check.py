@@ -16,6 +16,7 @@ from functools import cache
 from pathlib import Path
 
 import client_api
+import client_names
 import flags
 import http_api
 import java_api
@@ -32,6 +33,9 @@ def main(full: bool) -> int:
     current = contract_of(ROOT)
     unlisted = java_api.differences_from_list(ROOT / JAR, java_api.LIST.read_text(encoding="utf-8"))
     report(java_api.LIST.name, unlisted)
+    names = client_names.in_contract(current) | client_names.in_jar(ROOT / JAR)
+    undocumented = client_names.missing(names, (ROOT / client_names.PAGE).read_text(encoding="utf-8"))
+    report(client_names.PAGE, [f"add this name to the page, as code: {name}" for name in undocumented])
     is_broken = False
     for release in releases:
         tree = build(release)
@@ -40,7 +44,7 @@ def main(full: bool) -> int:
         is_broken |= bool(breaks)
     if is_broken:
         print('compatibility: keep the old form beside the new one; see "Two promises to users" in CONTRIBUTING.md')
-    return 1 if is_broken or unlisted else 0
+    return 1 if is_broken or unlisted or undocumented else 0
 
 
 def releases_to_compare(listing: str, full: bool) -> list[str]:

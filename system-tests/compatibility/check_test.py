@@ -10,6 +10,7 @@ from pathlib import Path
 
 import check
 import client_api
+import client_names
 import flags
 import http_api
 import java_api
@@ -139,6 +140,27 @@ class CompatibilityTest(unittest.TestCase):
                 ("def _is_visible(", "def _exists(", None),
             ],
         )
+
+    def test_name_that_the_reference_lacks_is_found_in_each_client(self) -> None:
+        python = client_api.read_python(check.sources(check.ROOT, "python/src/tidemark"))
+        typescript = client_api.read_typescript(check.sources(check.ROOT, "typescript/src"))
+        names = client_names.in_contract(python) | client_names.in_contract(typescript)
+        with check.command_line(check.ROOT):  # builds the jar
+            names |= client_names.in_jar(check.ROOT / check.JAR)
+        page = (check.ROOT / client_names.PAGE).read_text(encoding="utf-8")
+
+        for word, lacking in [
+            ("linger_ms", "python Topic.producer(linger_ms)"),
+            ("from_offset", "python RecordsLost.from_offset"),
+            ("lockMs", "typescript WorkOptions.lockMs"),
+            ("WorkOptions", "typescript WorkOptions"),
+            ("lockTime", "java io.tidemark.client.Queue.lockTime"),
+            ("BYTES", "java io.tidemark.client.Form.BYTES"),
+            ("Builder", "java io.tidemark.client.Tidemark$Builder"),
+        ]:
+            with self.subTest(word):
+                # The word stays on the page, but not as code.
+                self.assertEqual(client_names.missing(names, f"{page.replace(word, 'x')}\n{word}"), [lacking])
 
     def test_typescript_client(self) -> None:
         self.check(

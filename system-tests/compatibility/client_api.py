@@ -12,7 +12,7 @@ Function = ast.FunctionDef | ast.AsyncFunctionDef
 # The format of prettier puts the members of a type two spaces in.
 TYPE = re.compile(r"^(?:export )?(?:class|interface) (\w+)[^\n]*\{\n(.*?)^\}", re.MULTILINE | re.DOTALL)
 MEMBER = re.compile(
-    r"^(  /\*\* @internal \*/\n)?  (?:(?:declare|readonly|override|async|get) )*(\w+)([?:(<][^\n]*)", re.MULTILINE
+    r"^(  /\*\* @internal \*/\n)?  (?:(?:declare|readonly|override|static|async|get) )*(\w+)([?:(<][^\n]*)", re.MULTILINE
 )
 
 
@@ -38,7 +38,8 @@ def add_class(contract: Contract, name: str, node: ast.ClassDef) -> None:
     for place, member in enumerate(each for each in node.body if isinstance(each, ast.AnnAssign)):
         contract.offers.add(f"{name} field {place} {ast.unparse(member.target)}")
     for part in ast.walk(node):
-        if isinstance(part, ast.Attribute) and isinstance(part.ctx, ast.Store) and part.attr[0] != "_":
+        # A name such as self._bell.is_stopped belongs to a private object.
+        if isinstance(part, ast.Attribute) and isinstance(part.ctx, ast.Store) and "._" not in ast.unparse(part):
             contract.offers.add(f"{name}.{part.attr}")
     for method in node.body:
         # Programs construct only the entry point. They get the other objects from it.
