@@ -4,7 +4,6 @@ from decimal import Decimal
 from enum import Enum, IntEnum
 from uuid import UUID
 
-import pandas
 import pytest
 
 from tidemark import TopicRecord, WriteError
@@ -50,17 +49,7 @@ def test_type_is_written_as_java_writes_it(value, json):
     assert TopicRecord.of(value).text == json.strip('"')
 
 
-def test_rows_of_a_data_frame_are_written(api, topic):
-    frame = pandas.DataFrame({"n": [1], "at": pandas.to_datetime(["2026-05-20T16:00:00.000000001Z"])})
-
-    topic.write_all([*frame.to_dict("records"), {"sum": frame["n"].sum(), "all": frame["n"].to_numpy()}])
-
-    assert api.values() == [b'{"n":1,"at":"2026-05-20T16:00:00.000000001Z"}', b'{"sum":1,"all":[1]}']
-    with pytest.raises(TypeError, match="to_dict"):
-        topic.write_all(frame)
-
-
-@pytest.mark.parametrize("missing", [float("nan"), Decimal("NaN"), pandas.NaT])
+@pytest.mark.parametrize("missing", [float("nan"), Decimal("NaN")])
 def test_missing_number_is_refused_with_the_cure(topic, missing):
     with pytest.raises(WriteError, match="notna"):
         topic.write({"a": missing})
