@@ -24,10 +24,12 @@ from pathlib import Path
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
 RECIPES = "docs/conditional-writes.md"
 PAGES += ["docs/writing.md", "docs/reference/clients.md", "docs/sources.md", "docs/copy.md", RECIPES]
+PAGES += ["docs/subscriptions.md"]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 FULL = "--full" in sys.argv
 KILLS = 20 if FULL else 5
 MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT, MAX_LINES_OF_THE_COPY = 10, 18, 15, 13
+MAX_LINES_OF_THE_GROUPS = 20
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
 NODE = ["node", "--max-old-space-size=96"]
@@ -46,6 +48,39 @@ public class Invoke {
     }
 }"""
 
+# Serves the recipe by_key.py with a test's own work, and prints a line for each try. Offset 10 always fails.
+SERVE_BY_KEY = """
+import json, os, threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from examples import by_key
+
+together = threading.Barrier(4)
+
+def handle(record):
+    if record["offset"] < 4:
+        together.wait(60)
+    os.write(1, b"%d\\n" % record["offset"])
+    if record["offset"] == 10:
+        raise ValueError("no such account")
+
+class Invocation(BaseHTTPRequestHandler):
+    def do_POST(self):
+        event = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        answer = json.dumps(by_key.handler(event, None)).encode()
+        print("end of call", flush=True)
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(answer)
+
+    def log_message(self, *arguments):
+        pass
+
+by_key.handle = handle
+server = HTTPServer(("127.0.0.1", 0), Invocation)
+print(server.server_port, flush=True)
+server.serve_forever()
+"""
+
 
 def extract(root):
     for page in PAGES:
@@ -53,6 +88,7 @@ def extract(root):
             max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES else MAX_LINES
             max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
             max_lines = MAX_LINES_OF_THE_COPY if name == "copy_topic.py" else max_lines
+            max_lines = MAX_LINES_OF_THE_GROUPS if name == "by_key.py" else max_lines
             assert code.count("\n") <= max_lines, f"{name} has more than {max_lines} lines"
             assert not Path("examples", name).exists(), f"two programs have the name {name}"
             Path("examples", name).write_text(code)
@@ -415,6 +451,34 @@ def run_enqueue_job():
     print("libraries: the function for a schedule stores each job once")
 
 
+def run_by_key():
+    """Three keys and the records without a key take turns. The first four records succeed only if they run side by side."""
+    call("POST", "/topics", {"topic_name": "sales", "partitions_count": 1})
+    entries = [{"id": str(n), "key": {"type": "JSON", "data": n % 4} if n % 4 else None} for n in range(40)]
+    assert call("POST", "/topics/sales/records:batch", {"entries": entries})["failures"] == []
+    path = "/topics/sales/subscriptions/billing"
+    with running(["venv/bin/python", "-c", SERVE_BY_KEY]) as lines:
+        function = f"http://127.0.0.1:{int(next(lines))}/"
+        call("PUT", path, {"function": function, "start": "earliest", "batch_size": 20, "tries": 2})
+        calls = []
+        while not any(39 in each for each in calls):
+            calls.append([int(line) for line in iter(lambda: next(lines), "end of call\n")])
+        wait_until(lambda: call("GET", path)["partitions"][0]["lag"] == 0)
+    for offsets in calls:
+        assert sorted(offsets, key=lambda n: n % 4) == sorted(offsets, key=lambda n: (n % 4, n)), calls
+    assert sorted(calls[0]) == [n for n in range(20) if n not in (14, 18)], calls
+    tries = [n for offsets in calls for n in offsets]
+    assert [tries.count(n) for n in range(11)] == 10 * [1] + [2], calls
+    last_try = max(number for number, offsets in enumerate(calls) if 10 in offsets)
+    assert sorted(n for offsets in calls[last_try + 1 :] for n in offsets) == list(range(11, 40)), calls
+    assert not any(14 in offsets for offsets in calls[: last_try + 1]), calls
+    [letter] = stored_in("sales.billing.dead")
+    headers = {header["name"]: header["text"] for header in letter["headers"]}
+    assert headers["tidemark-offset"] == "10" and "no such account" in headers["tidemark-error"], headers
+    call("DELETE", "/topics/sales")
+    print("libraries: the threads keep the order of each key, and a failure repeats the rest of its batch")
+
+
 if __name__ == "__main__":
     if "--compile" in sys.argv:
         Path("examples").mkdir()
@@ -434,6 +498,7 @@ if __name__ == "__main__":
         run_pipeline(Path(sys.argv[1]))
         run_cloudwatch_logs(Path(sys.argv[1]))
         run_enqueue_job()
+        run_by_key()
         environment = "from-git" if FULL else "venv"
         assert "tea" in output([f"{environment}/bin/python", "examples/readme.py"])
         print(f"libraries: the README's example works with the client from {'git' if FULL else 'its wheel'}")
