@@ -35,6 +35,8 @@ public enum HeapShare {
     TOPIC_LIST(24),
     /** Schemas of the registry, with their decoders. */
     SCHEMAS(96),
+    /** The buffers of codecs that wait for the next stored batch. */
+    IDLE_CODECS(960),
     /** Each of the {@link #SMALL_CACHES} caches of small entries, such as topics or transactions. */
     SMALL_CACHE(480);
 

@@ -76,6 +76,9 @@ final class RecordReader implements AutoCloseable {
     /** Whether that record is already in the buffer. */
     private boolean isBuffered;
 
+    /** Empty once they are released. */
+    private Optional<ReusedCodecs> codecs = Optional.empty();
+
     private int read;
     private long copiedOffset;
     private byte[] buffer = new byte[FIRST_BUFFER_SIZE_BYTES];
@@ -102,6 +105,30 @@ final class RecordReader implements AutoCloseable {
      *     are damaged
      */
     static RecordReader open(SerializedBatch batch, long baseOffset, int maxInflatedBytes, BufferSupplier buffers) {
+        return open(batch, baseOffset, maxInflatedBytes, buffers, Optional.empty());
+    }
+
+    /** Works like {@link #open} for a batch that the log has accepted, with the codecs of earlier batches. */
+    static RecordReader openStored(SerializedBatch batch, long baseOffset, int maxInflatedBytes) {
+        Optional<ReusedCodecs> codecs = batch.codec().orElse(null) == CompressionCodec.UNCOMPRESSED
+                ? Optional.empty()
+                : Optional.of(ReusedCodecs.take());
+        try {
+            RecordReader reader = open(batch, baseOffset, maxInflatedBytes, BufferSupplier.NO_CACHING, codecs);
+            reader.codecs = codecs;
+            return reader;
+        } catch (RuntimeException | Error e) {
+            codecs.ifPresent(ReusedCodecs::release);
+            throw e;
+        }
+    }
+
+    private static RecordReader open(
+            SerializedBatch batch,
+            long baseOffset,
+            int maxInflatedBytes,
+            BufferSupplier buffers,
+            Optional<ReusedCodecs> codecs) {
         WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         if (batch.recordCount() == 0) {
             return new RecordReader(
@@ -112,10 +139,13 @@ final class RecordReader implements AutoCloseable {
         }
         try {
             CompressionCodec codec = batch.codec().orElseThrow(() -> new IllegalArgumentException("unknown codec"));
+            int blockBytes = blockBytes(batch, codec, maxInflatedBytes);
             // A codec keeps a block twice: compressed and decompressed.
-            memory.growTo(2L * blockBytes(batch, codec, maxInflatedBytes));
+            memory.growTo(2L * blockBytes);
             int limit = codec == CompressionCodec.UNCOMPRESSED ? Integer.MAX_VALUE : maxInflatedBytes;
-            InputStream inflated = batch.kafka().recordInputStream(buffers);
+            InputStream inflated = codecs.isPresent()
+                    ? codecs.get().unpack(batch, codec, blockBytes)
+                    : batch.kafka().recordInputStream(buffers);
             LongConsumer onProgress = codec == CompressionCodec.ZSTD
                     ? position -> memory.growTo(position - position % ZSTD_STEP_BYTES)
                     : position -> {};
@@ -500,6 +530,9 @@ final class RecordReader implements AutoCloseable {
             input.close();
         } catch (IOException e) {
             throw unreadable(e);
+        } finally {
+            codecs.ifPresent(ReusedCodecs::release);
+            codecs = Optional.empty();
         }
     }
 }

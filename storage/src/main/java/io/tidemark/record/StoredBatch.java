@@ -14,7 +14,6 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
-import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
@@ -414,7 +413,7 @@ public final class StoredBatch {
     }
 
     RecordReader open() {
-        return RecordReader.open(batch, baseOffset, MAX_READ_INFLATED_BYTES, BufferSupplier.NO_CACHING);
+        return RecordReader.openStored(batch, baseOffset, MAX_READ_INFLATED_BYTES);
     }
 
     private DefaultRecord checked(DefaultRecord record) {
