@@ -14,7 +14,8 @@ final class BinarySpellings {
     private BinarySpellings() {}
 
     /** Returns each spelling with its name; none for any other text. */
-    static Map<Bytes, String> of(String text) {
+    static Map<Bytes, String> of(String typed) {
+        String text = DecimalSpellings.shortest(typed).orElse(typed);
         Map<Bytes, String> spellings = new LinkedHashMap<>();
         if (text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
             String hex = text.replace("-", "");

@@ -13,6 +13,7 @@ import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.manage.KeyCounts.InPartition;
 import io.tidemark.record.Bytes;
+import io.tidemark.topic.TopicConfig;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
@@ -83,7 +84,9 @@ public final class EraseCommand implements Runnable {
             throw new CommandFailure("The topic " + topic + " is not compacted, so a tombstone erases nothing."
                     + " Add --history to erase all records of this key, and keep those of all other keys.");
         }
-        KeyCounts found = new KeyCounts(api, topic, key, needsOrders);
+        boolean hasKeyIndex = Boolean.parseBoolean(configs.get(TopicConfig.KEY_INDEX));
+        KeyCounts found = new KeyCounts(
+                api, topic, key, needsOrders, hasKeyIndex, spec.commandLine().getErr());
         show(found, key);
         ErasureOutlook outlook = new ErasureOutlook(api, topic, configs, needsOrders);
         listing.summarize(

@@ -1,6 +1,5 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -8,7 +7,9 @@ import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.manage.KeySearches.Found;
 import io.tidemark.record.Bytes;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
@@ -18,16 +19,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** What a topic has of one key and of its other spellings, also in open and aborted transactions. */
 final class KeyCounts {
-    private static final int PAGE_RECORDS = 5_000;
     private static final String JSON_STRING = "\"(?:[^\"\\\\]|\\\\.)*+\"";
 
     private final ApiClient api;
     private final String topic;
+    private final KeySearches searches;
     private final boolean needsOrders;
     private final Map<Bytes, SortedMap<Integer, InPartition>> keys = new LinkedHashMap<>();
     private final Map<Bytes, String> spellings = new LinkedHashMap<>();
@@ -39,9 +39,8 @@ final class KeyCounts {
 
     /** The records of one key in one partition. */
     record InPartition(long records, boolean hasValue, long lastOffset, boolean endsWithTombstone) {
-        static InPartition of(JsonNode record) {
-            boolean hasValue = record.path("value").hasNonNull("data") || record.has("too_large");
-            return new InPartition(1, hasValue, record.path("offset").asLong(), !hasValue);
+        static InPartition of(Found record) {
+            return new InPartition(1, record.hasValue(), record.offset(), !record.hasValue());
         }
 
         InPartition plus(InPartition later) {
@@ -54,21 +53,15 @@ final class KeyCounts {
      * @param needsOrders whether a tombstone erases only together with an order
      * @throws CommandFailure if a part of the topic was not searched
      */
-    KeyCounts(ApiClient api, String topic, Bytes key, boolean needsOrders) {
+    KeyCounts(ApiClient api, String topic, Bytes key, boolean needsOrders, boolean hasKeyIndex, PrintWriter err) {
+        this.searches = new KeySearches(api, topic, err);
         this.needsOrders = needsOrders;
         this.api = api;
         this.topic = topic;
         StrictUtf8Codec.decode(key.toByteArray()).ifPresent(text -> {
-            read(query().put("key", text), record -> {
-                if (record.has("too_large")) {
-                    unread.add(place(record));
-                } else {
-                    count(
-                            Bytes.wrap(Base64.getDecoder()
-                                    .decode(record.at("/key/data").asText())),
-                            record);
-                }
-            });
+            boolean isOnePage = countNewKeys(query().put("key", text), unread);
+            // An index that is still being built leaves much to scan.
+            countTexts(DecimalSpellings.of(text), hasKeyIndex && isOnePage);
             otherSpacings(text).forEach(other -> countExactly(Bytes.utf8(other)));
             keys.keySet().forEach(other -> spellings.put(other, "Another spelling"));
             BinarySpellings.of(text).forEach((other, name) -> {
@@ -141,34 +134,58 @@ final class KeyCounts {
 
     /** Returns false also if an open transaction holds the record back. */
     private boolean isCommitted(Bytes key, int partition, long lastOffset) {
-        ObjectNode query = exactly(key)
-                .put("isolation_level", "read_committed")
-                .put("order", "newest")
-                .put("partition", partition)
-                .put("limit", 1);
         List<Long> newest = new ArrayList<>();
-        for (boolean hasMore = true; hasMore && newest.isEmpty(); ) {
-            hasMore = readPage(query, record -> newest.add(record.path("offset").asLong()));
-        }
+        searches.newest(
+                exactly(key).put("isolation_level", "read_committed").put("partition", partition),
+                record -> newest.add(record.offset()));
         return newest.contains(lastOffset);
+    }
+
+    /**
+     * One search with a pattern finds all the texts. But a pattern cannot use the key index, and cannot test a record that is too
+     * large. In these two cases, each text gets its own search.
+     */
+    private void countTexts(List<String> texts, boolean isIndexQuick) {
+        if (!texts.isEmpty() && !isIndexQuick) {
+            ObjectNode query = query();
+            texts.forEach(query.putArray("filters").addObject().putArray("key")::add);
+            Set<String> untested = new HashSet<>();
+            countNewKeys(query, untested);
+            if (untested.isEmpty()) {
+                return;
+            }
+        }
+        texts.forEach(text -> countNewKeys(query().put("key", text), unread));
+    }
+
+    /** Two searches can find the same key, if it has a schema. Returns whether the search needed only one page. */
+    private boolean countNewKeys(ObjectNode query, Set<String> tooLarge) {
+        Set<Bytes> known = Set.copyOf(keys.keySet());
+        return searches.all(query, record -> {
+            if (record.key().isEmpty()) {
+                tooLarge.add(place(record));
+            } else if (!known.contains(record.key().get())) {
+                count(record.key().get(), record);
+            }
+        });
     }
 
     /** A record that is too large comes without its key, so only the API can compare that. */
     private void countExactly(Bytes key) {
         keys.remove(key);
-        read(exactly(key), record -> {
+        searches.all(exactly(key), record -> {
             count(key, record);
             unread.remove(place(record));
         });
     }
 
-    private void count(Bytes key, JsonNode record) {
+    private void count(Bytes key, Found record) {
         keys.computeIfAbsent(key, any -> new TreeMap<>())
-                .merge(record.path("partition_id").asInt(), InPartition.of(record), InPartition::plus);
+                .merge(record.partition(), InPartition.of(record), InPartition::plus);
     }
 
-    private static String place(JsonNode record) {
-        return record.path("partition_id") + "/" + record.path("offset");
+    private static String place(Found record) {
+        return record.partition() + "/" + record.offset();
     }
 
     private static ObjectNode exactly(Bytes key) {
@@ -176,34 +193,6 @@ final class KeyCounts {
     }
 
     private static ObjectNode query() {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("isolation_level", "read_uncommitted")
-                .put("order", "partition")
-                .put("limit", PAGE_RECORDS)
-                .put("key_format", "binary")
-                .put("value_format", "binary");
-    }
-
-    private void read(ObjectNode query, Consumer<JsonNode> found) {
-        while (readPage(query, found)) {
-            // Each call moves the query to the next page.
-        }
-    }
-
-    /** Returns whether another page follows. */
-    private boolean readPage(ObjectNode query, Consumer<JsonNode> found) {
-        try {
-            JsonNode page = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:read", query)
-                    .repeatable());
-            if (!page.path("lost").isEmpty()) {
-                throw new CommandFailure("Records were deleted meanwhile. Run the command again.");
-            }
-            page.path("data").forEach(found);
-            return query.put("page_token", page.path("next_page_token").textValue())
-                    .hasNonNull("page_token");
-        } catch (CommandFailure e) {
-            throw new CommandFailure("The search is incomplete, so nothing was erased. " + e.getMessage());
-        }
+        return JsonNodeFactory.instance.objectNode().put("isolation_level", "read_uncommitted");
     }
 }

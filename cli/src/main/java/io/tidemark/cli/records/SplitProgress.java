@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /** Says how many bytes a read in splits has passed, and how long the others will take. Used by one thread. */
-final class SplitProgress {
+public final class SplitProgress {
     /** A read gains speed while it ramps up, so the estimate looks back only this far. */
     private static final long WINDOW_MS = 10_000;
 
@@ -32,12 +32,17 @@ final class SplitProgress {
         this.nowMs = nowMs;
     }
 
-    SplitProgress(Progress line, PrintWriter err) {
+    public SplitProgress(Progress line, PrintWriter err) {
         this(line, err, () -> System.nanoTime() / 1_000_000);
     }
 
+    /** Begins the estimate anew, for another read of the same command. */
+    public void restart() {
+        samples.clear();
+    }
+
     /** Returns a text such as ", 31 of about 86 GB, 9 s left". May print a hint first. */
-    String describe(SplitScheduler.Progress now) {
+    public String describe(SplitScheduler.Progress now) {
         if (now.totalBytes() == 0) {
             return "";
         }

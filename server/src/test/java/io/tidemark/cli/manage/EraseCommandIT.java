@@ -127,6 +127,7 @@ final class EraseCommandIT {
             -2                                   | fffe                             | an integer of 2 bytes
             4294967295                           | ffffffff                         | an integer of 4 bytes
             42                                   | 4045000000000000                 | a double
+            42.0                                 | 000000000000002a                 | an integer of 8 bytes
             0.1                                  | 3dcccccd                         | a float
             00112233-4455-6677-8899-AABBCCDDEEFF | 00112233445566778899aabbccddeeff | a UUID of 16 bytes
             00112233-4455-6677-8899-aabbccddeeff | 33221100554477668899aabbccddeeff | a Guid of .NET
@@ -183,6 +184,36 @@ final class EraseCommandIT {
                 .contains("partitions: [1].")
                 .doesNotContain("Another spelling");
         run("", erase);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            17850     | 17850.0                  | false
+            17850     | 17850.00                 | true
+            17850     | 17850.000000000000000000 | false
+            17850.0   | 17850                    | true
+            17850.00  | 17850.0                  | false
+            -1.5      | -1.50                    | false
+            17850123  | 1.7850123E7              | false
+            1.785E+04 | 17850                    | false
+            """)
+    void numberWithOtherDecimalPlacesIsShownAndFailsUntilItIsErased(String typed, String stored, boolean hasIndex) {
+        create("max.compaction.lag.ms=1d tidemark.key.index=" + hasIndex);
+        run("v\nv\n", "write TOPIC -p 1 --key=" + stored);
+        Stream.of("17850.5", "178500", "1785", "017850", "17850.0.0", "1.5")
+                .forEach(other -> run("", "write TOPIC 17850.0 -p 0 --key=" + other));
+
+        CommandResult result = result("", "erase TOPIC -y --key=" + typed);
+
+        assertThat(result.err())
+                .containsOnlyOnce("Another spelling")
+                .contains("with 2 records", "tidemark erase " + topic + " --key=" + stored + " --url");
+        assertThat(result.status()).isOne();
+        assertThat(lastValues()).containsExactly("17850.0\n", "v\n", "");
+        assertThat(run("", "erase TOPIC -y --key=" + stored).err())
+                .contains("partitions: [1].")
+                .doesNotContain("Another spelling");
+        run("", "erase TOPIC -y --key=" + typed);
     }
 
     @ParameterizedTest
@@ -424,6 +455,22 @@ final class EraseCommandIT {
 
         assertThat(run("", "erase TOPIC -k k -y").err())
                 .contains("partitions: [0].", "Another spelling stays in 1 record");
+    }
+
+    @Test
+    @Exhaustive
+    void recordThatIsTooLargeForHttpCountsOnlyIfItsKeyIsTheSameNumber() {
+        create("max.message.bytes=4000000");
+        try (KafkaProducer<String, String> producer = producer("compression.type", "gzip")) {
+            assertThat(producer.send(new ProducerRecord<>(topic, 0, "7.00", "v".repeat(7_000_000))))
+                    .succeedsWithin(Duration.ofMinutes(5));
+        }
+
+        CommandResult result = result("", "erase TOPIC -k 7 -y");
+
+        assertThat(result.err()).contains("Another spelling stays in 1 record");
+        assertThat(result.status()).isOne();
+        assertThat(run("", "erase TOPIC -k 8 -y").err()).doesNotContain("Another spelling");
     }
 
     @Test
