@@ -1,7 +1,10 @@
+import subprocess
 import threading
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
-from conftest import PATIENCE_S, page
+import pytest
+from conftest import PATIENCE_S, Api, page
 
 from tidemark import _connections
 
@@ -34,3 +37,26 @@ def test_old_connections_of_a_wide_read_are_closed_while_a_new_one_is_in_use(api
     topic.write("v")
 
     assert len(idle) == 1
+
+
+@pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
+def test_error_names_the_limit_of_open_files(api: Api, program: Callable[[str], subprocess.Popen[str]], host: str) -> None:
+    process = program(f"""
+import contextlib, encodings.idna, os, resource
+from tidemark import Tidemark, TidemarkError
+
+topic = Tidemark("{api.url.replace("127.0.0.1", host)}").topic("t")
+resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64))
+with contextlib.suppress(OSError):
+    while True:
+        os.dup(1)
+try:
+    list(topic.read())
+except TidemarkError as error:
+    print(error)
+""")
+
+    message = process.communicate(timeout=PATIENCE_S)[0]
+
+    assert "limit of 64 open files" in message
+    assert "ulimit -n" in message

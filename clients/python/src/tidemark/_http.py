@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import errno
 import json
+import os
 import random
 import re
 import time
@@ -49,6 +51,21 @@ def _blames_clock(date: str, login: dict[str, str]) -> bool:
     if not parts or parts[0] not in range(1970, 10000) or re.match("Bearer |Basic ", login.get("Authorization", "")):
         return False
     return abs(mktime_tz(parts) - int(time.time())) > _MAX_CLOCK_SKEW_S
+
+
+def _lacks_files(problem: BaseException | None) -> bool:
+    """Returns whether a connection has failed because the process may open no further file."""
+    from socket import gaierror
+
+    if isinstance(problem, gaierror):
+        # A resolver that cannot open its files reports an unknown name.
+        try:
+            os.close(os.open(os.devnull, os.O_RDONLY))
+        except OSError as reason:
+            return reason.errno == errno.EMFILE
+    if isinstance(problem, OSError) and problem.errno == errno.EMFILE:
+        return True
+    return problem is not None and _lacks_files(problem.__cause__ or problem.__context__)
 
 
 def is_outage(error: TidemarkError) -> bool:
@@ -211,6 +228,14 @@ class Http:
     def _unreachable(self, problem: Exception) -> TidemarkError:
         from urllib3 import exceptions
 
+        if _lacks_files(problem):
+            limit = f"{os.sysconf('SC_OPEN_MAX')} " if hasattr(os, "sysconf") else ""
+            error = TidemarkError(
+                f"This process has reached its limit of {limit}open files, and each connection needs one."
+                ' Raise the limit, as with "ulimit -n 4096", or use fewer threads.'
+            )
+            error._is_temporary = True
+            return error
         if isinstance(problem, exceptions.SSLError) and not self._has_answered:
             return TidemarkError(
                 f"No secure connection to {self._root} is possible: {problem}. Check that it has TLS, and give the"
