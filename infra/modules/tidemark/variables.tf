@@ -507,7 +507,7 @@ variable "route_throttles" {
 }
 
 variable "max_parallel_reads" {
-  description = "Number of functions that one large read or search may use at the same time. 4 fits a new account, and 400 an account that may run 1,000 functions."
+  description = "Number of functions that one large read or search may use at the same time. 4 fits a new account, and 250 an account that may run 1,000 functions. A wider search can exceed the request rate of S3."
   type        = number
   default     = 4
   nullable    = false
