@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Times a search and a searching histogram against release 0.9.0: behind a proxy that gives each request the speed of one function,
-# and directly on a local server. Also times an export there. Needs three times the topic's size on the disk.
+# Times a search and a searching histogram in splits, and with --parallel 1 as their peer: behind a proxy that gives each request the
+# speed of one function, and directly on a local server. Also times an export there. Needs three times the topic's size on the disk.
 #
 # usage: benchmarks/large-reads.sh [MEGABYTES [PAIRS]]     default: 1500 and 3
 set -euo pipefail
@@ -8,17 +8,17 @@ cd "$(dirname "$0")/.."
 # shellcheck source=/dev/null
 . benchmarks/pairs.sh
 megabytes=${1:-1500} pairs=${2:-3}
-declare -A command=([ours]=./tidemark [release]="$(.ci/build-release 0.9.0)/tidemark") url
 directory=$(mktemp -d)
 trap 'kill $(jobs -p); wait; rm -rf "$directory"' EXIT
 
 start_server() {
-    "${command[$1]}" local --data "$directory/$1" --port 0 --kafka-port 0 --maintenance-interval off >"$directory/$1.log" 2>&1 &
-    until grep -qs 'for Kafka clients, at .* ' "$directory/$1.log"; do
+    rm -f "$directory/log"
+    ./tidemark local --data "$directory/data" --port 0 --kafka-port 0 --maintenance-interval off >"$directory/log" 2>&1 &
+    until grep -qs 'for Kafka clients, at .* ' "$directory/log"; do
         kill -0 $!
         sleep 0.2
     done
-    url[$1]=$(sed -n 's/^Tidemark is ready at \([^ ]*\) .*/\1/p' "$directory/$1.log")
+    url=$(sed -n 's/^Tidemark is ready at \([^ ]*\) .*/\1/p' "$directory/log")
 }
 
 # One day of records with 1,000 bytes, in six partitions. One of 100,000 has the text that is searched.
@@ -31,38 +31,35 @@ awk -v lines=$((megabytes * 1000)) 'BEGIN {
     }
 }' >"$directory/input.jsonl"
 ./tidemark --version >/dev/null # builds
-start_server ours
-./tidemark topics create day --partitions 6 -c retention.ms=-1 --url "${url[ours]}" >&2
-./tidemark load day "$directory/input.jsonl" --key id --url "${url[ours]}" >&2
+start_server
+./tidemark topics create day --partitions 6 -c retention.ms=-1 --url "$url" >&2
+./tidemark load day "$directory/input.jsonl" --key id --url "$url" >&2
 rm "$directory/input.jsonl"
-curl -sSf "${url[ours]}/2015-03-31/functions/maintenance/invocations" -d '{"topics":["day"]}' >/dev/null
+curl -sSf "$url/2015-03-31/functions/maintenance/invocations" -d '{"topics":["day"]}' >/dev/null
 kill $! && { wait $! || true; }
-cp -a "$directory/ours" "$directory/release"
-rm "$directory/ours.log"
-start_server ours
-start_server release
-python3 benchmarks/function-speed.py "${url[ours]##*:}" 40 >"$directory/proxy" &
+start_server
+python3 benchmarks/function-speed.py "${url##*:}" 40 >"$directory/proxy" &
 until [ -s "$directory/proxy" ]; do sleep 0.2; done
 proxy=http://127.0.0.1:$(<"$directory/proxy")
 sync
 
-# Compares both commands, and requires the same output: ROW URL|own ARGUMENT…
+# Compares a command with its chain of pages, and requires the same output: ROW URL ARGUMENT…
 compare() {
     local TIMEFORMAT=%3R name
-    local -A rate
-    for name in $(in_turns "$round" ours release); do
-        rate[$name]=$({ time "${command[$name]}" "${@:3}" --url "${2/own/${url[$name]}}" 2>&3 | cksum >"$directory/$name.sum"; } 3>&2 2>&1 |
+    local -A rate option=([splits]='' [chain]=--parallel=1)
+    for name in $(in_turns "$round" splits chain); do
+        rate[$name]=$({ time ./tidemark "${@:3}" ${option[$name]:+"${option[$name]}"} --url "$2" 2>&3 | cksum >"$directory/$name.sum"; } 3>&2 2>&1 |
             awk -v megabytes="$megabytes" '{ print megabytes / $1 }')
     done
-    cmp "$directory/ours.sum" "$directory/release.sum" >&2
+    cmp "$directory/splits.sum" "$directory/chain.sum" >&2
     # The first round only warms up.
-    ((round == 0)) || pair "$1, $megabytes MB" MB/s "${rate[ours]}" "${rate[release]}"
+    ((round == 0)) || pair "$1, $megabytes MB" MB/s "${rate[splits]}" "${rate[chain]}"
 }
 
 measure() {
     for round in $(seq 0 "$pairs"); do
-        compare 'search on a local server' own read day --grep refund
-        compare 'export by partition on a local server' own read day --order partition --format value
+        compare 'search on a local server' "$url" read day --grep refund
+        compare 'export by partition on a local server' "$url" read day --order partition --format value
         ((round > 0)) || continue
         compare 'search at the speed of functions' "$proxy" read day --grep refund
         compare 'histogram of a search, in the same way' "$proxy" histogram day --grep refund --from 2026-01-01 --to 2026-01-02

@@ -143,6 +143,10 @@ final class PackagedFunction implements AutoCloseable {
         return nanos;
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     /** Gives the function one core, as Lambda does with 1,769 MB. Needs Linux. */
     void keepToOneCore() {
         try {

@@ -10,6 +10,7 @@ import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.search.EventFilter;
+import io.tidemark.copy.LogCopy;
 import io.tidemark.functions.LambdaApiHost;
 import io.tidemark.functions.shipped.LambdaRuntimeApi.FunctionResponse;
 import io.tidemark.maintenance.MaintenanceReport;
@@ -26,9 +27,11 @@ import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.AwsTestEndpoint;
 import io.tidemark.store.aws.LoopbackCertificate;
 import io.tidemark.store.aws.TlsFront;
+import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,6 +119,18 @@ final class SampleDeployment implements AutoCloseable {
             next += records.size();
         }
         return topic;
+    }
+
+    /** Copies the log of a data directory into these stores, which must be unused. */
+    void copyFrom(Path directory) {
+        try (EmbeddedStore source = EmbeddedStore.openReadOnly(directory)) {
+            new LogCopy(
+                            new LogCopy.Stores(source.objects(), source.items(), ""),
+                            new LogCopy.Stores(stores.objects(), stores.items(), settings.bucket()),
+                            ProductionRuntimeEnvironment.create(),
+                            (step, total) -> done -> {})
+                    .run(false);
+        }
     }
 
     static String order(int number) {
