@@ -40,7 +40,9 @@ def test_old_connections_of_a_wide_read_are_closed_while_a_new_one_is_in_use(api
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
-def test_error_names_the_limit_of_open_files(api: Api, program: Callable[[str], subprocess.Popen[str]], host: str) -> None:
+def test_error_names_the_limit_of_open_files(
+    api: Api, program: Callable[[str], subprocess.Popen[str]], host: str
+) -> None:
     process = program(f"""
 import contextlib, encodings.idna, os, resource
 from tidemark import Tidemark, TidemarkError

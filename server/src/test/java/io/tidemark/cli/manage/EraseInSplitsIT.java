@@ -3,15 +3,23 @@ package io.tidemark.cli.manage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.api.HandlerDependencies;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.client.NewRecord;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.Topic;
+import io.tidemark.server.http.ServerApiHost;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.testing.TidemarkServer;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -168,6 +176,34 @@ final class EraseInSplitsIT {
                     .containsPattern("search \\d of " + topic + ": \\d+ records, \\S+ of about \\S+ MB");
         } finally {
             System.clearProperty("tidemark.terminal");
+        }
+    }
+
+    @Test
+    @Exhaustive
+    void damagedBatchInASplitFailsAndWritesNothing() throws IOException {
+        TestEnvironment log = new TestEnvironment(1);
+        log.passes(Duration.between(log.now(), Instant.now()));
+        try (ServerApiHost host = new ServerApiHost()) {
+            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            log.create(topic, 2, Map.of("cleanup.policy", "compact"));
+            String url = host.url().toString();
+            IntStream.range(0, 10)
+                    .forEach(i ->
+                            CommandResult.of("write", topic, "v".repeat(5_000), "-k42", "-p" + i % 2, "--url=" + url));
+            log.damageBatch(new TopicPartition(new TopicName(topic), 1), 3);
+            try (UnreliableProxy small = new UnreliableProxy(url, request -> Fate.FORWARD)) {
+                small.rewrite(EraseInSplitsIT::tiny);
+                small.refuse(0, request -> !requests.add(request));
+
+                CommandResult result = eraseAt(small.url(), "42", "--yes");
+
+                assertThat(result.err()).contains("The search is incomplete", "Partition 1 cannot be read at offset 3");
+                assertThat(result.status()).isOne();
+                assertThat(requests)
+                        .anyMatch(request -> request.contains("max_bytes"))
+                        .noneMatch(request -> request.contains("/records "));
+            }
         }
     }
 
