@@ -98,7 +98,7 @@ class ArchitectureTest {
         assertThat(Stream.of(readme.split("\n## ")).skip(1))
                 .map(section -> section.lines()
                         .filter(line -> line.startsWith("| `"))
-                        .map(row -> ROOT + "." + row.split("`")[1])
+                        .map(row -> ROOT + "." + row.split("`", -1)[1])
                         .toList())
                 .as("the tables in storage/README.md")
                 .containsExactly(LOG, ADAPTERS, BUILT_ON_THE_LOG, TOOLS_OF_OPERATORS);

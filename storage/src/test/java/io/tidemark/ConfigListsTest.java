@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,11 +25,11 @@ final class ConfigListsTest {
 
     @Test
     void manualHasEachTopicConfigWithItsDefaultAndDescription() throws IOException {
-        Map<String, List<String>> rows = rows(read(MANUAL).split(GROUPS)[0]);
+        Map<String, List<String>> rows = rows(read(MANUAL).split(GROUPS, 2)[0]);
 
         assertThat(rows.keySet()).as(MANUAL).containsExactlyElementsOf(names(TopicConfigKeys.all().stream()));
         for (TopicConfigKey key : TopicConfigKeys.all()) {
-            List<String> row = rows.get(key.name());
+            List<String> row = Objects.requireNonNull(rows.get(key.name()));
             assertThat(row.get(0)).as(key.name()).isEqualTo(key.defaultValue());
             assertThat(row.get(1)).as(key.name()).startsWith(key.description().orElse(""));
         }
@@ -59,12 +60,12 @@ final class ConfigListsTest {
                         .map(GroupConfigKey::configName)
                         .toList());
         for (GroupConfigKey key : GroupConfigKey.values()) {
-            List<String> row = rows.get(key.configName());
+            List<String> row = Objects.requireNonNull(rows.get(key.configName()));
             assertThat(row.get(0))
                     .as(key.configName())
                     .isEqualTo(key.defaultValue().isEmpty() ? "none" : key.defaultValue());
             if (key.type() instanceof ConfigType.WholeNumber range) {
-                assertThat(row.get(1).split(",")[0])
+                assertThat(row.get(1).split(",", 2)[0])
                         .as(key.configName())
                         .isEqualTo(range.min() + (range.max() < Integer.MAX_VALUE ? " to " + range.max() : " or more"));
             }
@@ -104,7 +105,7 @@ final class ConfigListsTest {
     }
 
     private static String section(String heading) throws IOException {
-        return read(MANUAL).split("\n## " + heading + "\n")[1].split("\n## ")[0];
+        return read(MANUAL).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
     }
 
     private static List<String> find(String pattern, String text) {

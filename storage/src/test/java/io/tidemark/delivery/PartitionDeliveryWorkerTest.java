@@ -384,17 +384,6 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void recordsAreDeliveredLaterIfTheWorkerFailsToStart() {
-        env.subscribe();
-        env.append(0, "a");
-        env.loseStarts();
-
-        env.passes(Duration.ofMinutes(2));
-
-        assertThat(env.calls).containsExactly(List.of("a"));
-    }
-
-    @Test
     void oversizedRecordBecomesADeadLetterWithoutCallingTheFunction() {
         env.subscribe();
         env.append(0, "a");

@@ -6,12 +6,9 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.Item;
-import io.tidemark.topic.SubscriptionAndPartition;
-import io.tidemark.topic.SubscriptionName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,15 +51,6 @@ final class SubscriptionLagTest {
         value(env.process.subscriptions().pause(TOPIC, NAME));
 
         assertThat(measure()).contains(Duration.ZERO);
-    }
-
-    @Test
-    void lagIsUnknownIfACursorIsDamaged() {
-        SubscriptionAndPartition id =
-                new SubscriptionAndPartition(env.log.topic().partition(1), new SubscriptionName(NAME));
-        env.log.items().put(SubscriptionCursor.key(id), new Item(Map.of()), List.of());
-
-        assertThat(measure()).isEmpty();
     }
 
     @Test

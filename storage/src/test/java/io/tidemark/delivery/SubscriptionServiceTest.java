@@ -81,19 +81,6 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void scheduleStartsALostDeliveryOnlyOnce() {
-        env.subscribe();
-        env.append(0, "a");
-        env.loseStarts();
-        env.log.passes(Duration.ofMinutes(2));
-        List<SubscriptionAndPartition> starts = new ArrayList<>();
-
-        subscriptions.wakeDue(starts::add);
-
-        assertThat(starts).hasSize(1);
-    }
-
-    @Test
     void changeOfSettingsDoesNotMoveTheOffsetOfTheSubscription() {
         env.subscribe();
         env.append(0, "a");

@@ -48,7 +48,7 @@ final class RequestBodiesIT {
                         .node()
                         .at("/requestBody/content/application~1json/schema");
 
-                all.assertThat(allowed.find() ? allowed.group(1).split(", ") : new String[] {answer})
+                all.assertThat(allowed.find() ? allowed.group(1).split(", ", -1) : new String[] {answer})
                         .as(route.operationId())
                         .containsExactlyInAnyOrderElementsOf(fields(schema));
             }
