@@ -1,5 +1,6 @@
 package io.tidemark.audit;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  *     later.
  * @param orphanBytes total size of the objects that no item refers to
  * @param orphanRemark why orphans stay, if the audit knows that
+ * @param pausedUntil present while maintenance is paused
  */
 public record AuditReport(
         List<AuditFinding> findings,
@@ -25,10 +27,12 @@ public record AuditReport(
         long indexEntries,
         long orphanObjects,
         long orphanBytes,
-        Optional<String> orphanRemark) {
+        Optional<String> orphanRemark,
+        Optional<Instant> pausedUntil) {
     public static final int MAX_FINDINGS = 1_000;
 
-    public static final AuditReport NOTHING_CHECKED = new AuditReport(List.of(), 0, 0, 0, 0, 0, 0, Optional.empty());
+    public static final AuditReport NOTHING_CHECKED =
+            new AuditReport(List.of(), 0, 0, 0, 0, 0, 0, Optional.empty(), Optional.empty());
 
     public AuditReport {
         findings = List.copyOf(findings);
@@ -54,6 +58,7 @@ public record AuditReport(
                 indexEntries,
                 orphanObjects,
                 orphanBytes,
-                orphanRemark);
+                orphanRemark,
+                pausedUntil);
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.audit;
 
 import io.tidemark.layout.UnreadableItemException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class AuditReportBuilder {
     private long orphanObjects;
     private long orphanBytes;
     private Optional<String> orphanRemark = Optional.empty();
+    private Optional<Instant> pausedUntil = Optional.empty();
 
     void add(AuditRule rule, String where, String detail) {
         if (listed.size() < AuditReport.MAX_FINDINGS) {
@@ -70,12 +72,16 @@ final class AuditReportBuilder {
         orphanRemark = Optional.of(remark);
     }
 
+    void showPause(Instant until) {
+        pausedUntil = Optional.of(until);
+    }
+
     boolean isEmpty() {
         return listed.isEmpty();
     }
 
     AuditReport report() {
         return new AuditReport(
-                listed, more, partitions, batches, indexEntries, orphanObjects, orphanBytes, orphanRemark);
+                listed, more, partitions, batches, indexEntries, orphanObjects, orphanBytes, orphanRemark, pausedUntil);
     }
 }

@@ -30,7 +30,7 @@ final class AuditReportFormatter {
         return """
             checked   %,d partitions, %,d batches or blocks of segments, %,d time-index entries
             orphans   %,d objects, %,d bytes
-            %sfindings  %s
+            %s%sfindings  %s
             """.formatted(
                         report.partitions(),
                         report.batches(),
@@ -39,6 +39,9 @@ final class AuditReportFormatter {
                         report.orphanBytes(),
                         report.orphanRemark()
                                 .map(remark -> "          " + remark + "\n")
+                                .orElse(""),
+                        report.pausedUntil()
+                                .map(until -> "paused    maintenance only ends transactions until " + until + "\n")
                                 .orElse(""),
                         wrong == 0 ? "none" : "%,d%s".formatted(wrong, shown));
     }

@@ -5,6 +5,7 @@ import io.tidemark.layout.AclItem;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LastMaintenanceRun;
+import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
@@ -116,8 +117,12 @@ public final class DataIntegrityAudit {
     /** Works like {@link #run}, but ignores the mark of an unfinished copy. */
     public AuditReport runAtEndOfCopy(AuditScope scope) {
         AuditReportBuilder findings = new AuditReportBuilder();
+        Optional<Instant> pausedUntil = findings.decode(
+                        "pause of maintenance", () -> MaintenancePause.until(items, clock))
+                .flatMap(until -> until);
+        pausedUntil.ifPresent(findings::showPause);
         if (scope.topics().isEmpty()) {
-            checkEverything(scope, findings);
+            checkEverything(scope, pausedUntil.isPresent(), findings);
         } else {
             scope.topics().stream().sorted().forEach(name -> checkTopic(name, scope.deep(), findings));
         }
@@ -145,12 +150,13 @@ public final class DataIntegrityAudit {
         return new IllegalArgumentException("there is no topic " + name + (hint.isEmpty() ? "" : "." + hint));
     }
 
-    private void checkEverything(AuditScope scope, AuditReportBuilder findings) {
+    private void checkEverything(AuditScope scope, boolean isPaused, AuditReportBuilder findings) {
         AuditReportBuilder orphans = new AuditReportBuilder();
         ParallelTaskRunner.runBoth(
                 partitionsAtOnce > 1 ? executor : ParallelTaskRunner.CALLER,
                 () -> checkItems(scope.deep(), findings),
-                () -> new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge()).check(orphans));
+                () -> new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge())
+                        .check(isPaused, orphans));
         findings.addAll(orphans);
     }
 

@@ -36,7 +36,7 @@ import java.util.Set;
  * <p>Orphans are normal. For example, a merge copies batches into a segment, and then no item needs the old objects. A
  * periodic cleanup, the {@code OrphanObjectSweep}, deletes orphans. So the audit reports old orphans as a problem only
  * if no sweep has started recently, and it does not keep them for a restore. A restored table has an old sweep, and does not
- * know the newer objects. So orphans are no problem while the bucket belongs to another table.
+ * know the newer objects. So orphans are no problem while the bucket belongs to another table, or while maintenance is paused.
  */
 final class OrphanObjectAudit {
     private static final int OBJECTS_PER_LIST = 1_000;
@@ -61,7 +61,7 @@ final class OrphanObjectAudit {
      * Counts the objects that no item refers to. If an item cannot be read, counts nothing, because this item may refer
      * to any object.
      */
-    void check(AuditReportBuilder findings) {
+    void check(boolean isPaused, AuditReportBuilder findings) {
         try {
             tableId = TableIdItem.read(items).orElse("");
             new ItemIterator(items, TopicItem.range(Optional.empty(), ITEMS_PER_QUERY))
@@ -71,7 +71,7 @@ final class OrphanObjectAudit {
             return;
         }
         Optional<String> otherOwner = new BucketOwnership(objects, items).otherOwner();
-        boolean sweepIsLate = otherOwner.isEmpty() && isSweepLate();
+        boolean sweepIsLate = !isPaused && otherOwner.isEmpty() && isSweepLate();
         checkObjects(ObjectId.KEY_PREFIX, sweepIsLate, findings);
         checkObjects(LogSegment.KEY_PREFIX, sweepIsLate, findings);
         if (otherOwner.isPresent()) {

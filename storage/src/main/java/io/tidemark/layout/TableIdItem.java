@@ -4,6 +4,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -14,12 +15,28 @@ public final class TableIdItem {
     public static final ItemKey KEY = new ItemKey("N", "id");
 
     private static final String ID = "id";
+    private static final String ADOPTED = "adopted";
 
     private TableIdItem() {}
 
     public static Optional<String> read(ItemStore items) {
         return items.get(KEY)
                 .map(item -> ItemFormatVersion.read("id of the table", item).text(ID));
+    }
+
+    /** Returns when the table has adopted its bucket; empty if it has not, or if a release before 0.11.0 did that. */
+    public static Optional<Instant> readAdoption(ItemStore items) {
+        return items.get(KEY)
+                .filter(item -> item.attribute(ADOPTED).isPresent())
+                .map(item -> Instant.ofEpochMilli(
+                        ItemFormatVersion.read("id of the table", item).number(ADOPTED)));
+    }
+
+    public static Item encode(String id, Instant adoption) {
+        return new ItemBuilder()
+                .set(ID, ItemValue.of(id))
+                .set(ADOPTED, ItemValue.of(adoption.toEpochMilli()))
+                .build();
     }
 
     public static Item encode(String id) {

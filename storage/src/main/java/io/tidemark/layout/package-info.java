@@ -14,6 +14,7 @@
  * <tr><td>same</td><td>{@code sweep}</td><td>{@link io.tidemark.layout.OrphanSweepCursor}</td></tr>
  * <tr><td>same</td><td>{@code id}</td><td>{@link io.tidemark.layout.TableIdItem}</td></tr>
  * <tr><td>same</td><td>{@code run}</td><td>{@link io.tidemark.layout.LastMaintenanceRun}</td></tr>
+ * <tr><td>same</td><td>{@code pause}</td><td>{@link io.tidemark.layout.MaintenancePause}</td></tr>
  * <tr><td>same</td><td>{@code layout}</td><td>{@link io.tidemark.layout.StoreLayout}</td></tr>
  * <tr><td>same</td><td>{@code sweeping}</td><td>{@link io.tidemark.layout.SweepClaim}</td></tr>
  * <tr><td>same</td><td>{@code producer-ids}</td><td>{@link io.tidemark.layout.ProducerIdBlock}</td></tr>

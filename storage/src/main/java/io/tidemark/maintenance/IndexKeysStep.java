@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,20 +56,26 @@ final class IndexKeysStep implements MaintenanceStep {
     private final RuntimeEnvironment environment;
     private final long memoryBytes;
     private final boolean isRequested;
+    private final BooleanSupplier isPaused;
     private final Map<PartitionId, Work> unfinished = new ConcurrentHashMap<>();
 
-    /** @param isRequested whether an operator has named this step. It then goes on until the run ends, and checks each file. */
+    /**
+     * @param isRequested whether an operator has named this step. It then goes on until the run ends, and checks each file.
+     * @param isPaused is asked before files are deleted. In a pause, they stay for a later sweep.
+     */
     IndexKeysStep(
             ItemStore items,
             ObjectStore objects,
             RuntimeEnvironment environment,
             long memoryBytes,
-            boolean isRequested) {
+            boolean isRequested,
+            BooleanSupplier isPaused) {
         this.items = items;
         this.objects = objects;
         this.environment = environment;
         this.memoryBytes = memoryBytes;
         this.isRequested = isRequested;
+        this.isPaused = isPaused;
     }
 
     @Override
@@ -299,7 +306,7 @@ final class IndexKeysStep implements MaintenanceStep {
             List<String> keys = files.filter(KeyFile::hasObject)
                     .map(file -> KeyFile.objectKey(job.partition(), file.id()))
                     .toList();
-            if (!keys.isEmpty()) {
+            if (!keys.isEmpty() && !isPaused.getAsBoolean()) {
                 objects.delete(keys);
             }
         }

@@ -37,6 +37,8 @@ import java.util.stream.Stream;
  * Runs maintenance for the partitions and transactional ids whose scheduled time has come. Then removes the data of
  * deleted topics, and the objects that no partition uses.
  *
+ * <p>While {@code tidemark restore} has paused maintenance, a run only ends transactions; see {@link PauseWatch}.
+ *
  * <p>Several maintenance runs may overlap. If two of them try to commit the same change, only one succeeds.
  * Thread-safe.
  */
@@ -130,9 +132,10 @@ public final class MaintenanceRunner {
                 new MaintenanceTimeLimits(environment.clock(), budget, /* reservesForSweep= */ false);
         MaintenanceReportBuilder report = new MaintenanceReportBuilder();
         MaintenanceStores stores = paced(items, time::isOver);
+        PauseWatch pause = new PauseWatch(stores.items(), environment.clock(), time, report.failures());
         MaintenanceRequest request = MaintenanceRequest.due(budget);
-        if (!time.isOver() && !waitsForCopy(stores, report) && checkOwnership(request, stores, report)) {
-            PartitionMaintenanceRunner runner = partitionRunner(request, time, report);
+        if (!time.isOver() && !waitsForCopy(stores, report) && mayWork(request, stores, pause, report)) {
+            PartitionMaintenanceRunner runner = partitionRunner(request, time, pause, report);
             DueEntries due = queue.due(time.start(), report.failures());
             while (due.hasNextPortion() && !time.isOver()) {
                 List<PartitionMaintenanceTask> entries = toVisit(due.nextPortion(), request, time, report);
@@ -147,7 +150,8 @@ public final class MaintenanceRunner {
         MaintenanceReportBuilder report = new MaintenanceReportBuilder();
         Optional<Duration> sinceLastRun = request.isScheduled() ? lastRun.replace(time.start()) : Optional.empty();
         MaintenanceStores stores = paced(items, time::isOver);
-        PartitionMaintenanceRunner runner = partitionRunner(request, time, report);
+        PauseWatch pause = new PauseWatch(stores.items(), environment.clock(), time, report.failures());
+        PartitionMaintenanceRunner runner = partitionRunner(request, time, pause, report);
         Consumer<List<PartitionMaintenanceTask>> visit = entries -> runner.run(
                 QueuedPartition.of(queue.within(time), entries), () -> globalSteps.freeSpace(stores, time, report));
         DueEntries due = queue.due(time.start(), report.failures());
@@ -160,7 +164,7 @@ public final class MaintenanceRunner {
         if (usesQueue) {
             beginQueue(due, first, request, time, report);
         }
-        if (!(isIdle && ownedBucket) && !checkOwnership(request, stores, report)) {
+        if (!(isIdle && ownedBucket) && !mayWork(request, stores, pause, report)) {
             return report.build(time, sinceLastRun);
         }
         if (request.topics().isEmpty()) {
@@ -168,7 +172,7 @@ public final class MaintenanceRunner {
             // Only this run can sweep. The sweep of a large log needs more than the last fifth of its time.
             boolean sweepsFirst = helpers.startFor(partitions, time);
             if (sweepsFirst) {
-                globalSteps.run(request, stores, time, report);
+                globalSteps.run(request, stores, time, pause, report);
             }
             visit.accept(partitions);
             while (due.hasNextPortion() && !time.isOverForPartitions()) {
@@ -181,7 +185,7 @@ public final class MaintenanceRunner {
             }
             due.waitingPartitions().forEach(report::leftDue);
             if (!sweepsFirst) {
-                globalSteps.run(request, stores, time, report);
+                globalSteps.run(request, stores, time, pause, report);
             }
         } else {
             visit.accept(request.topics().stream()
@@ -217,6 +221,12 @@ public final class MaintenanceRunner {
             report.failures().failed(Optional.empty(), "mark of a copy", e);
             return true;
         }
+    }
+
+    /** The pause comes first, so that the old table of a restore does not fail when the new one has adopted the bucket. */
+    private boolean mayWork(
+            MaintenanceRequest request, MaintenanceStores stores, PauseWatch pause, MaintenanceReportBuilder report) {
+        return pause.allowsWork() && checkOwnership(request, stores, report);
     }
 
     private boolean checkOwnership(
@@ -296,7 +306,7 @@ public final class MaintenanceRunner {
     }
 
     private PartitionMaintenanceRunner partitionRunner(
-            MaintenanceRequest request, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+            MaintenanceRequest request, MaintenanceTimeLimits time, PauseWatch pause, MaintenanceReportBuilder report) {
         Optional<Instant> claimUntil = usesClaims(request)
                 ? Optional.of(time.start()
                         .plus(MAX_RUN_TIME)
@@ -306,15 +316,16 @@ public final class MaintenanceRunner {
         return new PartitionMaintenanceRunner(
                 heads,
                 topics,
-                steps(request, time, report),
+                steps(request, time, pause, report),
                 new Lanes(environment.executor(), settings.parallel()),
                 new PartitionMaintenanceRunner.Rules(request.steps().isEmpty(), claimUntil, bytesBetweenSweeps),
                 time,
+                pause,
                 report);
     }
 
     private PartitionSteps steps(
-            MaintenanceRequest request, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+            MaintenanceRequest request, MaintenanceTimeLimits time, PauseWatch pause, MaintenanceReportBuilder report) {
         // The deadline is checked after the pause of the pacing, right before the request.
         MaintenanceStores stores = paced(
                 new DeadlineEnforcingItemStore(items, environment.clock(), time.writeDeadline()),
@@ -348,7 +359,8 @@ public final class MaintenanceRunner {
                                         stores.objects(),
                                         environment,
                                         settings.keyIndexBytes(),
-                                        request.steps().contains(MaintenanceStepName.INDEX_KEYS)),
+                                        request.steps().contains(MaintenanceStepName.INDEX_KEYS),
+                                        pause::isPaused),
                                 new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded),
                                 new AddPlacesStep(
                                         limited,

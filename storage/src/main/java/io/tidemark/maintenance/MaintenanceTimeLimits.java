@@ -23,6 +23,7 @@ final class MaintenanceTimeLimits {
     private final Instant start;
     private final Instant partitionsEnd;
     private final Instant end;
+    private volatile boolean hasEndedEarly;
 
     /** Creates the time limits of a maintenance run that starts now. */
     MaintenanceTimeLimits(Clock clock, MaintenanceRequest request) {
@@ -57,8 +58,13 @@ final class MaintenanceTimeLimits {
         return new RequestDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));
     }
 
+    /** Lets the run start no more work. */
+    void endNow() {
+        hasEndedEarly = true;
+    }
+
     boolean isOverForPartitions() {
-        return !clock.instant().isBefore(partitionsEnd);
+        return hasEndedEarly || !clock.instant().isBefore(partitionsEnd);
     }
 
     /** Returns whether half of the time for partitions is over. */
@@ -67,7 +73,7 @@ final class MaintenanceTimeLimits {
     }
 
     boolean isOver() {
-        return !clock.instant().isBefore(end);
+        return hasEndedEarly || !clock.instant().isBefore(end);
     }
 
     Duration elapsed() {

@@ -41,6 +41,7 @@ final class PartitionMaintenanceRunner {
     private final Rules rules;
     private final GroupClaimer claimer;
     private final MaintenanceTimeLimits time;
+    private final PauseWatch pause;
     private final MaintenanceReportBuilder report;
 
     /** The partitions that this run has begun, and that stay due. Only the next run tries them again. */
@@ -62,6 +63,7 @@ final class PartitionMaintenanceRunner {
             Lanes lanes,
             Rules rules,
             MaintenanceTimeLimits time,
+            PauseWatch pause,
             MaintenanceReportBuilder report) {
         this.heads = heads;
         this.topics = topics;
@@ -70,6 +72,7 @@ final class PartitionMaintenanceRunner {
         this.rules = rules;
         this.claimer = new GroupClaimer(lanes.executor(), time, this::fail);
         this.time = time;
+        this.pause = pause;
         this.report = report;
     }
 
@@ -117,7 +120,7 @@ final class PartitionMaintenanceRunner {
     /** Reads the partition, and runs the steps before the merge. Returns empty if no further step can run. */
     private Optional<PartitionVisit> begin(QueuedPartition queued) {
         try {
-            if (time.isOverForPartitions()) {
+            if (time.isOverForPartitions() || pause.isPaused()) {
                 report.leftDue(queued.id());
                 queued.release();
                 return Optional.empty();
@@ -223,7 +226,9 @@ final class PartitionMaintenanceRunner {
     private void finish(PartitionVisit visit) {
         QueuedPartition queued = visit.queued();
         try {
-            if (visit.isFinished() && time.isOverForPartitions()) {
+            // The merge of the group can take minutes, and the next steps remove records.
+            boolean isOver = time.isOverForPartitions() || pause.isPaused();
+            if (visit.isFinished() && isOver) {
                 // Other partitions have used up the time. This one keeps its place, so it comes before them next time.
                 report.leftDue(queued.id());
                 queued.release();

@@ -71,9 +71,13 @@ final class PurgeAndSweepRunner {
             MaintenanceRequest request,
             MaintenanceStores stores,
             MaintenanceTimeLimits time,
+            PauseWatch pause,
             MaintenanceReportBuilder report) {
         boolean runsAllSteps = request.steps().isEmpty();
         if (runsAllSteps && time.start().isBefore(nextCheck) && !settings.isOnlyProcess()) {
+            return;
+        }
+        if (!time.isOver() && !pause.allowsWork()) {
             return;
         }
         int throttledBefore = report.failures().throttled();

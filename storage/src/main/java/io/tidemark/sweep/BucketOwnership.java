@@ -24,6 +24,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoredObject;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -93,9 +94,10 @@ public final class BucketOwnership {
     /** Hands the bucket to this table. Its new id voids all notes, and a new sweep begins. After a failure, call it again. */
     public void adopt(RuntimeEnvironment environment) {
         String id = newId(environment.random());
-        items.put(TableIdItem.KEY, TableIdItem.encode(id), List.of());
+        Instant now = items.now(environment.clock());
+        items.put(TableIdItem.KEY, TableIdItem.encode(id, now), List.of());
         SweepItem sweep = new SweepItem(
-                OrphanSweepCursor.begin(items.now(environment.clock())),
+                OrphanSweepCursor.begin(now),
                 Optional.of(0L),
                 new StoreLayout(items, environment.clock()).allowsSwaps());
         items.put(OrphanSweepCursor.key(), sweep.encode(), List.of());
@@ -108,6 +110,14 @@ public final class BucketOwnership {
     public boolean hasOnlyUnknownObjects() {
         return (hasObjectsOfALog(ObjectId.KEY_PREFIX) || hasObjectsOfALog(LogSegment.KEY_PREFIX))
                 && !refersToAnObject();
+    }
+
+    /** Returns whether a mark has the id of this table. A table without an id has marked no bucket, so its objects decide. */
+    public boolean hasEverOwned() {
+        return TableIdItem.read(items)
+                .map(id ->
+                        readAllMarks().stream().anyMatch(mark -> mark.tableId().equals(id)))
+                .orElseGet(() -> !hasOnlyUnknownObjects());
     }
 
     /** Returns the marks of all tables that have owned the bucket. The last one is the mark of its owner. */

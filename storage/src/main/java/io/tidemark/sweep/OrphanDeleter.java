@@ -1,5 +1,6 @@
 package io.tidemark.sweep;
 
+import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanNotesItem.Note;
 import io.tidemark.layout.TableIdItem;
@@ -76,12 +77,22 @@ final class OrphanDeleter {
         this.tableId = requireOwnership();
     }
 
-    /** Handles all objects after one key and up to another, and returns those that it has deleted. */
-    List<StoredObject> sweep(String afterKey, String lastKey, List<StoredObject> page, ReferencedObjectIds referenced) {
+    /**
+     * Handles all objects after one key and up to another.
+     *
+     * @param sweepStart when the sweep began, which can be in an earlier run
+     * @return the objects that it has deleted; empty if maintenance is paused, and no object or note has changed
+     */
+    Optional<List<StoredObject>> sweep(
+            String afterKey,
+            String lastKey,
+            List<StoredObject> page,
+            ReferencedObjectIds referenced,
+            Instant sweepStart) {
         List<Orphan> orphans = Stream.concat(orphanBatches(page, referenced), orphanSegments(page))
                 .toList();
         if (rules.window().isEmpty()) {
-            return delete(orphans);
+            return Optional.of(delete(orphans));
         }
         OrphanNotes stored = OrphanNotes.read(
                 items,
@@ -92,19 +103,26 @@ final class OrphanDeleter {
         // The time of the run's start would be too early: an item may have referred to an orphan until just now.
         long nowMs =
                 orphans.isEmpty() ? startMs : items.now(environment.clock()).toEpochMilli();
+        boolean keepsJoins = orphans.stream().anyMatch(orphan -> orphan.need() == Need.KEPT_FOR_JOIN)
+                && TableIdItem.readAdoption(items)
+                        .filter(adoption -> RestoreWindow.followsAdoption(sweepStart, adoption))
+                        .isEmpty();
         List<Note> notes = new ArrayList<>();
         List<Orphan> due = new ArrayList<>();
         for (Orphan orphan : orphans) {
-            Note fresh = new Note(orphan.id(), nowMs, orphan.need() == Need.KEPT_FOR_JOIN);
+            Note fresh = new Note(orphan.id(), nowMs, keepsJoins && orphan.need() == Need.KEPT_FOR_JOIN);
             rules.window()
                     .filter(window -> orphan.need() != Need.NOTHING)
                     .flatMap(window -> window.next(stored.of(orphan.id()), fresh))
                     .ifPresentOrElse(notes::add, () -> due.add(orphan));
         }
+        if (MaintenancePause.until(items, environment.clock()).isPresent()) {
+            return Optional.empty();
+        }
         List<StoredObject> deleted = delete(due);
         stored.replace(notes);
         lastNoteMs = notes.isEmpty() ? lastNoteMs : nowMs;
-        return deleted;
+        return Optional.of(deleted);
     }
 
     /** Returns when this run has last stored notes; 0 if it has not. */

@@ -279,7 +279,8 @@ public final class OrphanObjectSweep {
         /**
          * Deletes the unreferenced objects in one range of key prefixes, starting at the position {@code begin}.
          *
-         * @return the position after that range; empty if time runs out, or if another process has taken over the sweep
+         * @return the position after that range; empty if time runs out, if maintenance is paused, or if another process has
+         *     taken over the sweep
          */
         private Optional<OrphanSweepCursor> deleteOrphans(
                 OrphanSweepCursor begin, ReferencedObjectIds referenced, OrphanDeleter deleter) {
@@ -290,10 +291,15 @@ public final class OrphanObjectSweep {
                 cursor = found.isEmpty()
                         ? cursor.nextRange()
                         : cursor.listedTo(found.get(found.size() - 1).key());
-                List<StoredObject> gone = deleter.sweep(after, positionOf(cursor), found, referenced);
+                Optional<List<StoredObject>> gone =
+                        deleter.sweep(after, positionOf(cursor), found, referenced, begin.begunAt());
+                if (gone.isEmpty()) {
+                    return Optional.empty();
+                }
                 listed += found.size();
-                deleted += gone.size();
-                bytesDeleted += gone.stream().mapToLong(StoredObject::sizeBytes).sum();
+                deleted += gone.get().size();
+                bytesDeleted +=
+                        gone.get().stream().mapToLong(StoredObject::sizeBytes).sum();
                 // A sweep that an operator starts in between must not delay the notes of the last one.
                 if (notedMs == 0 || notedMs >= cursor.begunAt().toEpochMilli()) {
                     notedMs = Math.max(notedMs, deleter.lastNoteMs());

@@ -16,6 +16,17 @@ public record RestoreWindow(Duration length) {
     /** As long as DynamoDB can restore a table. A join replaces old records too, so it would harm each of these backups. */
     private static final Duration AFTER_JOIN = Duration.ofDays(35);
 
+    /** The first sweep after an adoption skips the youngest segments, and the second one begins a day later. */
+    private static final Duration AFTER_ADOPTION = Duration.ofDays(2);
+
+    /**
+     * Returns whether a sweep finds the orphans of the table that had the bucket before. Their records are not in this log,
+     * although it may have their offsets. So they must not be kept like the segments of a join: no erasure would end that.
+     */
+    static boolean followsAdoption(Instant sweepStart, Instant adoption) {
+        return sweepStart.isBefore(adoption.plus(AFTER_ADOPTION));
+    }
+
     static RestoreWindow of(Duration grace) {
         return grace.compareTo(SHORTEST.length) > 0 ? new RestoreWindow(grace) : SHORTEST;
     }

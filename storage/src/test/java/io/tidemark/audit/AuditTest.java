@@ -52,7 +52,8 @@ final class AuditTest extends AuditTestLog {
 
         AuditReport deep = env.audit(DEEP);
 
-        assertThat(deep).isEqualTo(new AuditReport(List.of(), 0, 2, 1 + 16 + 4, 2, 0, 0, Optional.empty()));
+        assertThat(deep)
+                .isEqualTo(new AuditReport(List.of(), 0, 2, 1 + 16 + 4, 2, 0, 0, Optional.empty(), Optional.empty()));
     }
 
     @Test

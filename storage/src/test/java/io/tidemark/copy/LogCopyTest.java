@@ -10,6 +10,7 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
@@ -152,6 +153,17 @@ final class LogCopyTest {
 
         assertThat(copy(StoreInterceptor.NONE).audit().findings()).isEmpty();
         assertCopied();
+    }
+
+    @Test
+    void pauseOfMaintenanceStaysBehind() {
+        source.append(topic, 0, LARGE);
+        MaintenancePause.begin(SweepEnvironment.named("source", source.items()), source.clock());
+
+        copy(StoreInterceptor.NONE);
+
+        assertThat(target.readAll(topic, 0)).isEqualTo(1);
+        assertThat(target.items().get(MaintenancePause.KEY)).isEmpty();
     }
 
     @Test

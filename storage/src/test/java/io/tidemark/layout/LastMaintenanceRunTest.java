@@ -11,11 +11,15 @@ final class LastMaintenanceRunTest {
     @Test
     void encodingMatchesGoldenFile() {
         Instant start = Instant.ofEpochMilli(1_700_000_000_789L);
-        StoredItemExample golden = StoredItemExample.read("last-run.txt");
+        StoredItemExample golden = StoredItemExample.read("last-run-that-pauses.txt");
 
         assertThat(new StoredItemExample(LastMaintenanceRun.key(), LastMaintenanceRun.encode(start)))
                 .isEqualTo(golden);
         assertThat(LastMaintenanceRun.decode(golden.item())).isEqualTo(start);
+        StoredItemExample released = StoredItemExample.read("last-run.txt");
+        assertThat(new StoredItemExample(golden.key(), golden.without("pauses")))
+                .isEqualTo(released);
+        assertThat(LastMaintenanceRun.decode(released.item())).isEqualTo(start);
     }
 
     @Test

@@ -32,6 +32,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
@@ -375,7 +376,7 @@ final class KeyIndexRulesTest {
                     log.now(),
                     log.now().plusSeconds(1));
             for (int step = 0; step < 2; step++) {
-                new IndexKeysStep(log.items(), log.objects(), log.environment(), 48, false).run(job);
+                new IndexKeysStep(log.items(), log.objects(), log.environment(), 48, false, () -> false).run(job);
             }
             isRebuilding.add(files().stream().anyMatch(file -> file.builtMs() == 0));
             log.append("more=v@3");
@@ -385,6 +386,30 @@ final class KeyIndexRulesTest {
         assertThat(isRebuilding).containsSubsequence(true, false);
     }
 
+    @Test
+    void stepThatSeesAPauseLeavesItsFilesToTheSweep() {
+        log.append("k=v@1");
+        log.merge();
+        log.run(StoreInterceptor.NONE, MaintenanceStepName.INDEX_KEYS);
+        List<String> before = log.keyFiles();
+        log.configure(TopicConfig.KEY_INDEX, "false");
+        Topic changed = TestEnvironment.value(log.process().topics().describe(log.topic.name()));
+
+        new IndexKeysStep(log.items(), log.objects(), log.environment(), 48, false, () -> true)
+                .run(new MaintenanceStepInput(
+                        changed,
+                        log.partition,
+                        log.head(log.partition),
+                        log.now(),
+                        log.now().plusSeconds(1)));
+
+        assertThat(files()).isEmpty();
+        assertThat(log.keyFiles()).isNotEmpty().isEqualTo(before);
+        log.passes(Duration.ofDays(2));
+        log.swept();
+        assertThat(log.keyFiles()).isEmpty();
+    }
+
     private void indexInSmallSteps(Long... offsetsOfK3) {
         MaintenanceStepInput job = new MaintenanceStepInput(
                 log.topic,
@@ -392,7 +417,7 @@ final class KeyIndexRulesTest {
                 log.head(log.partition),
                 log.now(),
                 log.now().plusSeconds(1));
-        while (new IndexKeysStep(log.items(), log.objects(), log.environment(), 48, false).run(job)
+        while (new IndexKeysStep(log.items(), log.objects(), log.environment(), 48, false, () -> false).run(job)
                 instanceof MaintenanceStepResult.Done) {
             assertThat(read("k3")).containsExactly(offsetsOfK3);
             log.assertAudited("after a step");

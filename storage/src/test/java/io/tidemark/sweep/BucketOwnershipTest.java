@@ -1,5 +1,6 @@
 package io.tidemark.sweep;
 
+import static io.tidemark.sweep.SweepEnvironment.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.StoreLayout;
@@ -34,7 +36,6 @@ import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
-import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.SilencedLogger;
@@ -43,7 +44,6 @@ import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.InitProducerIdParameters;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -73,20 +73,6 @@ final class BucketOwnershipTest {
     private final ObjectStore bucket = SizeRoutingObjectStore.bucketOf(env.objects());
     private final ItemStore live = named("live", env.items());
     private final Topic topic = env.create("orders", 1);
-
-    private static ItemStore named(String name, ItemStore items) {
-        return new ForwardingItemStore(items) {
-            @Override
-            public Optional<String> tableName() {
-                return Optional.of(name);
-            }
-
-            @Override
-            public Instant now(Clock processClock) {
-                return processClock.instant();
-            }
-        };
-    }
 
     private static ItemStore empty(String name) {
         return named(name, EmbeddedStore.inMemory().items());
@@ -336,6 +322,38 @@ final class BucketOwnershipTest {
         env.passes(DAY);
         assertThat(open(restored).maintain(DUE).failed()).isEmpty();
         assertThat(env.exists(noted)).isFalse();
+    }
+
+    /** The restored table will use the offsets of that segment again, and an erasure there does not know its records. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void segmentOfTheAbandonedHistoryGetsOnlyItsDayAlsoIfMaintenanceBeginsLate(int daysWithoutMaintenance) {
+        writeAndMaintain(1);
+        ItemStore restored = restored();
+        List<String> kept = env.keys(LogSegment.KEY_PREFIX + topic.id());
+        writeAndMaintain(1);
+        assertThat(env.keys(LogSegment.KEY_PREFIX + topic.id())).hasSize(2);
+        new BucketOwnership(bucket, restored).adopt(env.environment());
+        env.passes(DAY.multipliedBy(daysWithoutMaintenance));
+
+        for (int day = 0; day < 3; day++) {
+            assertThat(open(restored).maintain(DUE).failed()).isEmpty();
+            env.passes(DAY);
+        }
+
+        assertThat(env.keys(LogSegment.KEY_PREFIX + topic.id())).isEqualTo(kept);
+    }
+
+    @Test
+    void segmentWithoutDeletedRecordsIsKeptAgainTwoDaysAfterAnAdoption() {
+        new BucketOwnership(bucket, live).adopt(env.environment());
+        open(live).maintain(DUE);
+        env.passes(DAY.multipliedBy(2));
+        String replaced = env.segmentGarbage(topic.partition(0), DAY);
+
+        writeAndMaintain(3);
+
+        assertThat(env.exists(replaced)).isTrue();
     }
 
     @Test

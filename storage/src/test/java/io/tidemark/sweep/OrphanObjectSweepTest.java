@@ -264,9 +264,11 @@ final class OrphanObjectSweepTest {
                 new OrphanDeleter.Rules(HOUR, HOUR, Optional.empty()),
                 env.now());
 
-        assertThat(deleter.sweep("", key, page, new ReferencedObjectIds(10, other, other + 1)))
+        assertThat(deleter.sweep("", key, page, new ReferencedObjectIds(10, other, other + 1), env.now())
+                        .orElseThrow())
                 .isEmpty();
-        assertThat(deleter.sweep("", key, page, new ReferencedObjectIds(10, prefix, prefix + 1)))
+        assertThat(deleter.sweep("", key, page, new ReferencedObjectIds(10, prefix, prefix + 1), env.now())
+                        .orElseThrow())
                 .hasSize(1);
     }
 

@@ -20,11 +20,15 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.StoredObject;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -42,6 +46,21 @@ public class SweepEnvironment extends TestEnvironment {
 
     public SweepEnvironment(long seed) {
         super(seed);
+    }
+
+    /** Returns the items as a table on AWS: with a name, which makes maintenance check its bucket and its pause. */
+    public static ItemStore named(String name, ItemStore items) {
+        return new ForwardingItemStore(items) {
+            @Override
+            public Optional<String> tableName() {
+                return Optional.of(name);
+            }
+
+            @Override
+            public Instant now(Clock processClock) {
+                return processClock.instant();
+            }
+        };
     }
 
     /** Creates a topic that keeps its records for ever. */
