@@ -60,7 +60,9 @@ class LoadCommandIT {
                         "Created",
                         "Wrote 5,000 records to packages.")
                 .doesNotContain("future");
-        assertThat(second.out()).contains("Wrote 0 records to packages. Already loaded: 5,000 records.");
+        assertThat(second.out())
+                .contains(
+                        "Wrote 0 records to packages. Already loaded: 5,000 records. A load does not write deleted or lost records again.");
         assertThat(values("packages", 0)).isEqualTo(Files.readAllLines(sample));
         assertThat(TargetTopic.find(api, "packages").orElseThrow().number("retention.ms"))
                 .isEqualTo(-1);
@@ -237,7 +239,7 @@ class LoadCommandIT {
     void loadOfDeletedRecordsSaysSoAndItsAdviceWorks() throws IOException {
         load("trimmed", lines(3));
         Path file = lines(6);
-        assertThat(load("trimmed", file).out()).contains("Already loaded").doesNotContain("deleted");
+        assertThat(load("trimmed", file).out()).contains("Already loaded").doesNotContain("deleted from");
         topics("trim trimmed --before-offset=2");
 
         for (CommandResult result : List.of(load("trimmed", file), load("trimmed", file, "--again"))) {
@@ -257,7 +259,7 @@ class LoadCommandIT {
 
         topics("trim later --before-offset=2 --partition=0");
         topics("trim later --before-offset=2 --partition=1");
-        assertThat(load("later", file).out()).contains("Already loaded").doesNotContain("deleted");
+        assertThat(load("later", file).out()).contains("Already loaded").doesNotContain("deleted from");
         topics("trim later --before-offset=3 --partition=1");
         assertThat(load("later", file).out()).contains("may be deleted from later");
     }
