@@ -143,6 +143,19 @@ class ManageCommandsIT {
         }
     }
 
+    /** {@code tidemark repair} advises this command when it moves a log start. */
+    @Test
+    void seekByZeroMovesAGroupOnlyWhereItStandsBelowTheLogStart() {
+        writeThreeDaysToTwoPartitions("cut");
+        run("groups seek behind cut --offset 0 --partition 0");
+        run("groups seek behind cut --offset 2 --partition 1");
+        run("topics trim cut --before-offset 1 --partition 0");
+
+        run("groups seek --by 0 behind cut");
+
+        assertThat(run("groups lag behind --format table")).containsPattern("cut +0 +1 +3 +2\ncut +1 +2 +3 +1\n");
+    }
+
     @Test
     void lagCountsPartitionsWithoutACommit() {
         writeThreeDaysToTwoPartitions("partly");
