@@ -13,6 +13,7 @@ import logging
 import re
 import socket
 import sys
+import time
 from typing import Any, Callable
 
 import botocore.session
@@ -100,6 +101,19 @@ def report_no_capacity_for_tables_on_demand() -> None:
         return table
 
     DynamoDBBackend.update_table = update_table
+
+
+def let_backups_reach_the_present() -> None:
+    describe = DynamoDBBackend.describe_continuous_backups
+
+    def describe_continuous_backups(backend: DynamoDBBackend, table_name: str) -> dict[str, Any]:
+        # In moto, the backups end when they begin. A restore would wait for them for ever.
+        backups: dict[str, Any] = describe(backend, table_name)
+        if "LatestRestorableDateTime" in backups["PointInTimeRecoveryDescription"]:
+            backups["PointInTimeRecoveryDescription"]["LatestRestorableDateTime"] = time.time()
+        return backups
+
+    DynamoDBBackend.describe_continuous_backups = describe_continuous_backups
 
 
 def ignore_statements_with_conditions():
@@ -314,6 +328,7 @@ def main():
     reject_paths_into_values_that_are_not_maps()
     compare_values_of_different_types_as_unequal()
     report_no_capacity_for_tables_on_demand()
+    let_backups_reach_the_present()
     ignore_statements_with_conditions()
     deny_overwriting_as_the_bucket_policy_does()
     delete_single_versions_while_versioning_is_suspended()

@@ -57,6 +57,7 @@ final class Commands {
             AclsCommand.class,
             QuotasCommand.class,
             AuditCommand.class,
+            RestoreCommand.class,
             RepairCommand.class,
             CopyCommand.class,
             MigrateCommand.class,

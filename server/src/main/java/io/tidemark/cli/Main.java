@@ -113,7 +113,7 @@ public final class Main {
         return parser(Commands.all());
     }
 
-    private static CommandLine parser(List<CommandLine> commands) {
+    static CommandLine parser(List<CommandLine> commands) {
         CommandLine parser = new CommandLine(new Main());
         // With a method reference to CommandLine, Java 17 would leave that class out of the class data archive.
         for (CommandLine command : commands) {

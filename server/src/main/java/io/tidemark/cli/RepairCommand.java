@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
         description = "make partitions with missing or damaged records readable again",
         footer = {
             "Reads the whole log, shows what it would do, and asks. It can be stopped and run again. After a restore, run it"
-                    + " before adopt-bucket, and before any producer writes. See docs/backup-and-restore.md.",
+                    + " before adopt-bucket, and before any producer writes. See docs/reference/recovery.md.",
             "",
             "Examples:",
             "  tidemark repair --table restored --bucket orders-1234 --from-table orders",

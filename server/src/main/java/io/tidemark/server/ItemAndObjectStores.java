@@ -99,10 +99,7 @@ public record ItemAndObjectStores(
     /** Opens a table on AWS or on an emulator, and never calls the bucket. Throws like {@link #open}. */
     public static ItemAndObjectStores openTable(StorageBackend location, RuntimeEnvironment environment)
             throws StartupException {
-        AwsSettings settings = location instanceof StorageBackend.Endpoint endpoint
-                ? endpoint.settings()
-                : ((StorageBackend.Aws) location).settings();
-        return onAws(settings, environment, AwsStores::checkTableAccess);
+        return of(connect(location, environment, AwsStores::checkTableAccess));
     }
 
     /** @throws StartupException if the location is a directory without data */
@@ -119,11 +116,8 @@ public record ItemAndObjectStores(
     private static ItemAndObjectStores open(
             StorageBackend location, RuntimeEnvironment environment, Function<Path, EmbeddedStore> openDirectory)
             throws StartupException {
-        if (location instanceof StorageBackend.Endpoint endpoint) {
-            return onAws(endpoint.settings(), environment, AwsStores::checkAccess);
-        }
-        if (location instanceof StorageBackend.Aws aws) {
-            return onAws(aws.settings(), environment, AwsStores::checkAccess);
+        if (location.awsSettings().isPresent()) {
+            return of(connect(location, environment, AwsStores::checkAccess));
         }
         try {
             EmbeddedStore store = location instanceof StorageBackend.Directory directory
@@ -136,12 +130,18 @@ public record ItemAndObjectStores(
         }
     }
 
-    private static ItemAndObjectStores onAws(
-            AwsSettings settings, RuntimeEnvironment environment, Consumer<AwsStores> check) throws StartupException {
-        AwsStores stores = AwsStores.open(settings.withLimits(limits()), environment.random());
+    private static ItemAndObjectStores of(AwsStores stores) {
+        return new ItemAndObjectStores(stores.objects(), stores.items(), Optional.empty(), stores::close);
+    }
+
+    /** Connects to a location on AWS or on an emulator, and runs a first check. Throws like {@link #open}. */
+    public static AwsStores connect(StorageBackend location, RuntimeEnvironment environment, Consumer<AwsStores> check)
+            throws StartupException {
+        AwsStores stores =
+                AwsStores.open(location.awsSettings().orElseThrow().withLimits(limits()), environment.random());
         try {
             check.accept(stores);
-            return new ItemAndObjectStores(stores.objects(), stores.items(), Optional.empty(), stores::close);
+            return stores;
         } catch (StoreUnavailableException e) {
             stores.close();
             LOG.debug("the stores on AWS cannot be used", e);

@@ -9,6 +9,14 @@ import java.util.Optional;
 public sealed interface StorageBackend {
     Path DEFAULT_DIRECTORY = Path.of(".tidemark");
 
+    /** Returns the table and the bucket; empty if the data is on this machine. */
+    default Optional<AwsSettings> awsSettings() {
+        if (this instanceof Endpoint endpoint) {
+            return Optional.of(endpoint.settings());
+        }
+        return this instanceof Aws aws ? Optional.of(aws.settings()) : Optional.empty();
+    }
+
     /** The data is in a local directory. */
     record Directory(Path path) implements StorageBackend {}
 

@@ -42,10 +42,10 @@ public enum AuditRule {
             "An object that the log needs is missing or has the wrong length.",
             "If you can, bring the object back: remove its delete marker in a bucket with versioning, or restore its file below"
                     + " objects/ in a data directory. Otherwise run `tidemark repair`; for a restored table with"
-                    + " --from-table, and before `tidemark adopt-bucket`. See docs/backup-and-restore.md."),
+                    + " --from-table, and before `tidemark adopt-bucket`. See docs/reference/recovery.md."),
     BATCH_IS_VALID(
             "The bytes of a batch differ from what was appended.",
-            "If you have a copy of the object, replace the object as docs/backup-and-restore.md shows, or its file below"
+            "If you have a copy of the object, replace the object as docs/reference/recovery.md shows, or its file below"
                     + " objects/ in a data directory. Otherwise `tidemark repair --give-up` gives up the damaged"
                     + " run or block, and keeps all other records."),
     SEGMENT_MATCHES_ITEM(

@@ -155,6 +155,16 @@ public final class LogRepair {
         }
     }
 
+    /** Returns whether a repair of a restored table accepts the old table as a source of records. Only reads. */
+    public static boolean haveSameHistory(ObjectStore bucket, ItemStore table, ItemStore oldTable) {
+        try {
+            requireSameHistory(table, oldTable, new BucketOwnership(bucket, table));
+            return true;
+        } catch (RepairException e) {
+            return false;
+        }
+    }
+
     private void requireFittingStores() {
         ItemStore items = stores.items();
         if (UnfinishedCopy.isIn(items)) {
@@ -166,18 +176,14 @@ public final class LogRepair {
         }
         if (items.tableName().isPresent()) {
             BucketOwnership ownership = new BucketOwnership(stores.objects(), items);
-            List<BucketMark> marks = ownership.readAllMarks();
-            Optional<String> id = TableIdItem.read(items);
             old.ifPresentOrElse(
-                    table -> requireSameHistory(id, TableIdItem.read(table.items()), marks),
-                    () -> requireOwnBucket(id, marks, ownership));
+                    table -> requireSameHistory(items, table.items(), ownership), () -> requireOwnBucket(ownership));
         }
     }
 
     /** In the bucket of another log, every record would look lost. */
-    private static void requireOwnBucket(Optional<String> id, List<BucketMark> marks, BucketOwnership ownership) {
-        if (id.map(own -> marks.stream().noneMatch(mark -> mark.tableId().equals(own)))
-                .orElseGet(ownership::hasOnlyUnknownObjects)) {
+    private static void requireOwnBucket(BucketOwnership ownership) {
+        if (!ownership.hasEverOwned()) {
             throw new RepairException(
                     "nothing shows that this bucket has ever belonged to this table. Check both names."
                             + " If they are right, run `tidemark adopt-bucket` first.");
@@ -185,7 +191,10 @@ public final class LogRepair {
     }
 
     /** Each adoption gives a table a new id. After it, the table uses offsets again that had other records before. */
-    private static void requireSameHistory(Optional<String> id, Optional<String> oldId, List<BucketMark> marks) {
+    private static void requireSameHistory(ItemStore table, ItemStore oldTable, BucketOwnership ownership) {
+        List<BucketMark> marks = ownership.readAllMarks();
+        Optional<String> id = TableIdItem.read(table);
+        Optional<String> oldId = TableIdItem.read(oldTable);
         if (marks.isEmpty()
                 || !oldId.equals(Optional.of(marks.get(marks.size() - 1).tableId()))) {
             String owner = marks.isEmpty()

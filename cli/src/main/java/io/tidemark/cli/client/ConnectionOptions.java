@@ -49,6 +49,17 @@ public final class ConnectionOptions {
                     + " trusts)")
     Optional<Path> ca = Optional.empty();
 
+    private final Map<String, String> variables;
+
+    public ConnectionOptions() {
+        this(System.getenv());
+    }
+
+    /** @param variables stands for the environment of the process */
+    public ConnectionOptions(Map<String, String> variables) {
+        this.variables = variables;
+    }
+
     public boolean isGiven() {
         return url.isPresent() || user.isPresent() || ca.isPresent() || sign;
     }
@@ -57,16 +68,16 @@ public final class ConnectionOptions {
     public boolean namesAServer() {
         return isGiven()
                 || Stream.of("TIDEMARK_URL", "TIDEMARK_USER", "TIDEMARK_CA", "TIDEMARK_TOKEN")
-                        .anyMatch(name -> variable(System.getenv(), name).isPresent());
+                        .anyMatch(name -> variable(variables, name).isPresent());
     }
 
     public ApiClient connect() {
-        return connect(System.getenv());
+        return connect(variables);
     }
 
     /** Unlike {@link #connect}, needs no right to list clusters. */
     public RegistryClient connectToRegistry() {
-        return new RegistryClient(connect(System.getenv(), ApiClient.Peer.REGISTRY));
+        return new RegistryClient(connect(variables, ApiClient.Peer.REGISTRY));
     }
 
     ApiClient connect(Map<String, String> environment) {

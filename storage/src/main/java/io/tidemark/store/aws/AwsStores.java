@@ -47,6 +47,7 @@ public final class AwsStores implements AutoCloseable {
     private final DynamoDbClient retryingDynamo;
     private final S3Client s3;
     private final ItemStore items;
+    private final S3Bucket bucket;
     private final S3ObjectStore objects;
 
     /**
@@ -90,7 +91,8 @@ public final class AwsStores implements AutoCloseable {
         this.items = EmulatedItemStore.unlessOnAws(
                 new DynamoItemStore(dynamo, retryingDynamo, settings.table(), calls, new ThreadSleeper(), random),
                 dynamo.serviceClientConfiguration().endpointOverride());
-        this.objects = new S3ObjectStore(new S3Bucket(settings.bucket(), s3, calls, settings.checksums()), random);
+        this.bucket = new S3Bucket(settings.bucket(), s3, calls, settings.checksums());
+        this.objects = new S3ObjectStore(bucket, random);
     }
 
     /**
@@ -135,6 +137,10 @@ public final class AwsStores implements AutoCloseable {
 
     public ObjectStore objects() {
         return objects;
+    }
+
+    AwsBackups backups(int versionsPerPage) {
+        return new AwsBackups(settings.table(), retryingDynamo, bucket, versionsPerPage);
     }
 
     @Override

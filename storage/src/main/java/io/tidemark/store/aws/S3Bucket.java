@@ -1,8 +1,13 @@
 package io.tidemark.store.aws;
 
+import java.util.List;
 import java.util.function.Supplier;
 import software.amazon.awssdk.awscore.AwsRequest;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.Delete;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
 
 /**
  * The S3 bucket that stores the objects, and the client to access it. Thread-safe.
@@ -22,6 +27,19 @@ record S3Bucket(String name, S3Client s3, AwsRequestSender calls, boolean checks
      */
     <R> R write(String permission, AwsRequest.Builder request, Supplier<R> send) {
         return calls.call(writing(permission), request, send);
+    }
+
+    /** Deletes up to 1,000 objects, or versions of them. Throws if one of them stays. */
+    void delete(String permission, List<ObjectIdentifier> objects) {
+        DeleteObjectsRequest.Builder request = DeleteObjectsRequest.builder()
+                .bucket(name)
+                .delete(Delete.builder().objects(objects).quiet(true).build());
+        List<S3Error> errors = write(
+                permission, request, () -> s3.deleteObjects(request.build()).errors());
+        if (!errors.isEmpty()) {
+            S3Error first = errors.get(0);
+            throw AwsErrorConverter.ofOneKey(first.code(), first.key() + ": " + first.message(), writing(permission));
+        }
     }
 
     AwsCall writing(String permission) {

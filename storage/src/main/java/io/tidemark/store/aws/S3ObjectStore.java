@@ -12,15 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import software.amazon.awssdk.core.exception.RetryableException;
-import software.amazon.awssdk.services.s3.model.Delete;
-import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
-import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Stores objects in an S3 bucket, or in another store with S3's API. Thread-safe. */
@@ -124,23 +121,8 @@ final class S3ObjectStore implements ObjectStore {
                         .build())
                 .toList();
         for (int from = 0; from < distinct.size(); from += MAX_DELETED_AT_ONCE) {
-            deleteAtOnce(distinct.subList(from, Math.min(distinct.size(), from + MAX_DELETED_AT_ONCE)));
-        }
-    }
-
-    private void deleteAtOnce(List<ObjectIdentifier> keys) {
-        DeleteObjectsRequest.Builder request = DeleteObjectsRequest.builder()
-                .bucket(bucket.name())
-                .delete(Delete.builder().objects(keys).quiet(true).build());
-        AwsCall awsCall = bucket.writing("s3:DeleteObject");
-        List<S3Error> errors = bucket.calls()
-                .call(
-                        awsCall,
-                        request,
-                        () -> bucket.s3().deleteObjects(request.build()).errors());
-        if (!errors.isEmpty()) {
-            S3Error first = errors.get(0);
-            throw AwsErrorConverter.ofOneKey(first.code(), first.key() + ": " + first.message(), awsCall);
+            bucket.delete(
+                    "s3:DeleteObject", distinct.subList(from, Math.min(distinct.size(), from + MAX_DELETED_AT_ONCE)));
         }
     }
 }

@@ -151,15 +151,56 @@ public final class AwsTestEndpoint {
     }
 
     static void createBucket(URI endpoint, String name) {
-        try (S3Client client = S3Client.builder()
+        try (S3Client client = s3(endpoint)) {
+            client.createBucket(request -> request.bucket(name));
+        }
+    }
+
+    /** Creates a table with the items that the table of the settings has now. */
+    public static void copyTable(AwsSettings settings, String name) {
+        URI endpoint = settings.endpoint().orElseThrow();
+        createTable(endpoint, name, "pk", "sk");
+        try (DynamoDbClient client = dynamo(endpoint)) {
+            client.scanPaginator(request -> request.tableName(settings.table()))
+                    .items()
+                    .forEach(item ->
+                            client.putItem(request -> request.tableName(name).item(item)));
+        }
+    }
+
+    public static void enableBackups(AwsSettings settings) {
+        try (DynamoDbClient client = dynamo(settings.endpoint().orElseThrow())) {
+            client.updateContinuousBackups(request -> request.tableName(settings.table())
+                    .pointInTimeRecoverySpecification(backups -> backups.pointInTimeRecoveryEnabled(true)));
+        }
+    }
+
+    public static void enableVersioning(AwsSettings settings) {
+        try (S3Client client = s3(settings.endpoint().orElseThrow())) {
+            client.putBucketVersioning(request -> request.bucket(settings.bucket())
+                    .versioningConfiguration(versioning -> versioning.status("Enabled")));
+        }
+    }
+
+    /** Deletes the versions of an object for good, as a lifecycle rule does. Its delete markers stay. */
+    public static void forgetVersions(AwsSettings settings, String key) {
+        try (S3Client client = s3(settings.endpoint().orElseThrow())) {
+            client.listObjectVersions(
+                            request -> request.bucket(settings.bucket()).prefix(key))
+                    .versions()
+                    .forEach(version -> client.deleteObject(request ->
+                            request.bucket(settings.bucket()).key(key).versionId(version.versionId())));
+        }
+    }
+
+    private static S3Client s3(URI endpoint) {
+        return S3Client.builder()
                 .region(Region.of(REGION))
                 .endpointOverride(endpoint)
                 .forcePathStyle(true)
                 .credentialsProvider(credentials())
                 .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(LONG_TIMEOUT.call()))
-                .build()) {
-            client.createBucket(request -> request.bucket(name));
-        }
+                .build();
     }
 
     private static AttributeDefinition text(String name) {

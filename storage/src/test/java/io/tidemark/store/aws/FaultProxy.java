@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -70,6 +71,30 @@ public final class FaultProxy implements AutoCloseable {
         AtomicReference<AwsConnectionFault> next = new AtomicReference<>(fault);
         inject(asked -> asked.equals(operation) ? next.getAndSet(AwsConnectionFault.NONE) : AwsConnectionFault.NONE);
         holdsNext = asked -> asked.equals(operation) && next.get().isLate();
+    }
+
+    /** Denies each request of this operation, as AWS does without a permission. */
+    public void deny(String operation) {
+        inject(asked -> asked.equals(operation) ? AwsConnectionFault.DENIED : AwsConnectionFault.NONE);
+    }
+
+    /**
+     * Has the effect of a kill: one request is executed without a reply, and no later one gets through.
+     *
+     * @param number which of the selected requests is the last; 1 for the first one
+     * @return says whether that request has come
+     */
+    public BooleanSupplier denyAllAfter(Predicate<String> selected, int number) {
+        AtomicInteger count = new AtomicInteger();
+        inject(operation -> {
+            if (count.get() >= number) {
+                return AwsConnectionFault.DENIED;
+            }
+            return selected.test(operation) && count.incrementAndGet() == number
+                    ? AwsConnectionFault.DROPPED_REPLY
+                    : AwsConnectionFault.NONE;
+        });
+        return () -> count.get() >= number;
     }
 
     /** Returns whether {@link #injectOnce} will delay the next request of this operation. */

@@ -1,0 +1,148 @@
+package io.tidemark.cli;
+
+import io.tidemark.Tidemark;
+import io.tidemark.audit.AuditReport;
+import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Confirmation;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.repair.LogRepair;
+import io.tidemark.repair.RepairPlan;
+import io.tidemark.server.ItemAndObjectStores;
+import io.tidemark.server.StartupException;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Repairs and audits a restored table, and tells the user what a switch to it loses, and how to make it. */
+record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEnvironment environment) {
+    private static final String TABLE_IN_TERRAFORM = "module.tidemark.aws_dynamodb_table.log";
+
+    /** The last sweep that a restored table knows is always an old one, so its orphans are not late. */
+    private static final AuditScope QUICK_WITH_ANY_ORPHANS = new AuditScope(false, ChronoUnit.CENTURIES.getDuration());
+
+    void run(boolean givesUp, Confirmation confirmation) throws StartupException {
+        try (ItemAndObjectStores restored = ItemAndObjectStores.open(live.beside(table), environment)) {
+            if (new StoreLayout(restored.items(), environment.clock()).reaches(ItemFormatVersion.SWAPS)) {
+                repair(restored, givesUp, confirmation);
+            } else {
+                text.say(
+                        "skipped",
+                        "the repair, which needs layout 5. If the audit finds missing objects, migrate, and repeat:");
+                text.command(text.tidemark("migrate", table));
+            }
+            audit(restored);
+            compare(new Tidemark(restored.objects(), restored.items(), environment), live.log());
+        }
+        printNextSteps(live.requireOwnerIsPaused());
+    }
+
+    /** Unlike {@code tidemark repair}, it asks only about a loss: nobody uses the restored table yet. */
+    private void repair(ItemAndObjectStores restored, boolean givesUp, Confirmation confirmation) {
+        Optional<ItemStore> old = Optional.of(live.items())
+                .filter(items -> LogRepair.haveSameHistory(restored.objects(), restored.items(), items));
+        LogRepair repair = new LogRepair(restored.objects(), restored.items(), old, environment);
+        LogRepair.Survey survey;
+        try (Progress line = text.progress()) {
+            survey = repair.survey(topic -> line.show(() -> "reading " + topic + " ..."));
+        }
+        text.out().print(RepairText.of(survey, old.map(any -> live.table())));
+        text.out().flush();
+        List<RepairPlan> lossless =
+                survey.plans().stream().filter(plan -> plan.losses().isEmpty()).toList();
+        int withLosses = survey.plans().size() - lossless.size();
+        if (withLosses > 0 && old.isEmpty()) {
+            text.warn(
+                    "the table " + live.table() + " may still have these records. But a repair reads only from a table"
+                            + " that has owned the bucket ever since that time. See docs/backup-and-restore.md#restore-a-second-time.");
+        }
+        if (withLosses > 0 && givesUp) {
+            confirmation.requireAlways(() -> RepairText.question(survey.plans()), "Nothing was given up.");
+        }
+        for (RepairPlan plan : givesUp ? survey.plans() : lossless) {
+            repair.repair(plan);
+            text.say("repaired", RepairText.nameOf(plan));
+        }
+        if (withLosses > 0 && !givesUp) {
+            throw new CommandFailure(
+                    "not restored: " + RepairText.count(withLosses, "partition") + " with lost records."
+                            + " To accept the loss, add --give-up to the command that is printed under \"time\".");
+        }
+    }
+
+    private void audit(ItemAndObjectStores restored) {
+        AuditReport report = new DataIntegrityAudit(
+                        restored.objects(), restored.items(), environment.clock(), environment.executor())
+                .run(QUICK_WITH_ANY_ORPHANS);
+        text.out().print(report.text());
+        text.out().flush();
+        if (!report.findings().isEmpty()) {
+            throw new CommandFailure(
+                    "not restored: the audit has findings in the table " + table + ". Do not switch to it.");
+        }
+    }
+
+    private void compare(Tidemark restored, Tidemark current) {
+        Map<TopicId, Topic> currentTopics = new LinkedHashMap<>();
+        current.topics().all().forEach(topic -> currentTopics.put(topic.id(), topic));
+        text.say("compared", "with the table " + live.table() + ". The switch drops what that table has gained:");
+        for (Topic topic : restored.topics().all()) {
+            Optional<Topic> today = Optional.ofNullable(currentTopics.remove(topic.id()));
+            if (today.isPresent()) {
+                long ahead = endOf(current, today.get()) - endOf(restored, topic);
+                text.say("ahead", topic.name() + ": " + RepairText.count(ahead, "offset"));
+            } else {
+                text.say("returns", topic.name() + ": was deleted since");
+            }
+        }
+        currentTopics
+                .values()
+                .forEach(topic -> text.say(
+                        "created",
+                        topic.name() + ": is new, with " + RepairText.count(endOf(current, topic), "offset")));
+        live.laterOwner()
+                .ifPresent(owner -> text.warn("the deployment uses the table " + owner
+                        + " now. A second switch also drops" + " all records that were written since the first one."));
+    }
+
+    private static long endOf(Tidemark log, Topic topic) {
+        return TopicRescue.offsetsOf(log, topic).stream()
+                .mapToLong(PartitionOffsets::highWatermark)
+                .sum();
+    }
+
+    private void printNextSteps(Instant deadline) {
+        String owner = live.laterOwner().orElse(live.table());
+        text.say("next", "The deployment still uses " + owner + ". Finish these steps before " + deadline + ".");
+        text.say(
+                "",
+                "1. Look at the restored log, on the web page of this server. Write nothing there, and stop it afterwards.");
+        text.command(
+                text.tidemark("local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "0"));
+        text.say("", "2. Stop all producers, and all servers that use " + owner + ".");
+        text.say("", "3. Hand the bucket to the restored table. This makes the time final.");
+        text.command(text.tidemark("adopt-bucket", table));
+        text.say("", "4. In the module's block, set table_name = \"" + table + "\". Then run this in the folder of");
+        text.say(
+                "",
+                "   your Terraform files, with your own name for module.tidemark. The plan must not replace a table.");
+        text.command("terraform state rm " + TABLE_IN_TERRAFORM);
+        text.command(RestoreText.shell(List.of("terraform", "import", TABLE_IN_TERRAFORM, table)));
+        text.command("terraform apply");
+        text.say("", "5. Before you start the producers, go through docs/backup-and-restore.md#after-the-switch.");
+        text.say("", "6. When you no longer need the old table, delete it.");
+        text.command(text.aws("update-table", owner, "--no-deletion-protection-enabled"));
+        text.command(text.aws("delete-table", owner));
+    }
+}

@@ -1,0 +1,88 @@
+package io.tidemark.cli;
+
+import io.tidemark.cli.client.CommandFailure;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * The file of a rescue. It gets its name only when it is complete, so that nobody loads a part of a topic. Until then its name
+ * ends with {@code .incomplete}, and the next run replaces what a killed one has left there. Used by one thread at a time.
+ */
+final class RescueFile extends OutputStream {
+    private final Path path;
+    private final Path draft;
+    private final FileChannel channel;
+    private long lines;
+
+    private RescueFile(Path path, Path draft, FileChannel channel) {
+        this.path = path;
+        this.draft = draft;
+        this.channel = channel;
+    }
+
+    static RescueFile create(Path path) throws IOException {
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw new CommandFailure(path + " exists, and a rescue replaces no file. Give another name to --output.");
+        }
+        Path draft = Path.of(path + ".incomplete");
+        FileChannel channel =
+                FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        // The other run may have given this file its name just now.
+        if (channel.tryLock() == null || Files.exists(path)) {
+            channel.close();
+            throw new CommandFailure("Another rescue is writing " + draft + ". Wait for it, or give another --output.");
+        }
+        return new RescueFile(path, draft, channel.truncate(0));
+    }
+
+    Path path() {
+        return path;
+    }
+
+    Path draft() {
+        return draft;
+    }
+
+    long lines() {
+        return lines;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+        ByteBuffer rest = ByteBuffer.wrap(bytes, from, length);
+        while (rest.hasRemaining()) {
+            channel.write(rest);
+        }
+        for (int i = from; i < from + length; i++) {
+            lines += bytes[i] == '\n' ? 1 : 0;
+        }
+    }
+
+    /** Gives the file its name. Throws if another file has taken that name meanwhile. */
+    void complete() throws IOException {
+        channel.force(true);
+        Files.move(draft, path);
+        channel.close();
+    }
+
+    /** Keeps an incomplete file if it has records, because they may be all that can be saved. */
+    @Override
+    public void close() throws IOException {
+        try (channel) {
+            if (channel.isOpen() && lines == 0) {
+                Files.deleteIfExists(draft);
+            }
+        }
+    }
+}

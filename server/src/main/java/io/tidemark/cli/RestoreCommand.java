@@ -1,0 +1,214 @@
+package io.tidemark.cli;
+
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Confirmation;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.storage.StorageOptions;
+import io.tidemark.repair.TableRestore;
+import io.tidemark.server.LogLevel;
+import io.tidemark.server.LoggingSetup;
+import io.tidemark.server.StartupException;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.aws.AwsSettings;
+import io.tidemark.topic.TopicName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * The command {@code tidemark restore}: pauses maintenance, and restores the table of a deployment under a new name. Then
+ * {@link LogRestore} prepares the switch to that table, or {@link TopicRescue} reads one topic from it.
+ *
+ * <p>It stores nothing about its progress. Each step finds out what is left to do, so a second run continues the first.
+ */
+@Command(
+        name = "restore",
+        description = "restore a log on AWS to an earlier time, or rescue one topic from that time",
+        footer = {
+            "It first pauses maintenance for three days, so that the bucket keeps the objects of the past. Without --time, it"
+                    + " does nothing else. It changes no record of the deployment, deletes no table, and prints the steps that"
+                    + " are left. It can be stopped and run again. See docs/backup-and-restore.md.",
+            "",
+            "Examples:",
+            "  tidemark restore --table log --bucket log-1234",
+            "  tidemark restore --table log --bucket log-1234 --time '2026-11-30 08:00'",
+            "  tidemark restore --table log --bucket log-1234 --time -2h --topic payments --output p.jsonl",
+            "  tidemark restore --table log --bucket log-1234 --resume-maintenance"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class RestoreCommand implements Callable<Integer> {
+    @Spec
+    CommandSpec spec;
+
+    @Mixin
+    StorageOptions storage;
+
+    @Option(
+            names = "--time",
+            paramLabel = "TIME",
+            description = "a moment shortly before the mistake, such as '2026-11-30 08:00' or -2h")
+    Optional<String> typedTime = Optional.empty();
+
+    @Option(names = "--give-up", description = "accept the loss of the records that cannot be read anywhere")
+    boolean givesUp;
+
+    @Mixin
+    Confirmation confirmation;
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "only save the committed records that this topic had at that time")
+    Optional<String> topic = Optional.empty();
+
+    @Option(names = "--key", paramLabel = "KEY", description = "save only the records with this key, as read does")
+    Optional<String> key = Optional.empty();
+
+    @Option(names = "--output", paramLabel = "FILE", description = "the new file for the records of --topic")
+    Optional<Path> output = Optional.empty();
+
+    @Option(names = "--resume-maintenance", description = "end the pause of maintenance")
+    boolean resumes;
+
+    @Mixin
+    ZoneOption times;
+
+    private final RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
+
+    @Override
+    public Integer call() throws StartupException {
+        AwsSettings settings = checkOptions();
+        LoggingSetup.formatLines();
+        LoggingSetup.setLevel(LogLevel.ERROR);
+        RestoreText text =
+                new RestoreText(spec.commandLine().getOut(), spec.commandLine().getErr(), settings);
+        try (LiveDeployment live = new LiveDeployment(storage, text, environment)) {
+            if (resumes) {
+                live.resumeMaintenance();
+                return ExitCode.OK;
+            }
+            live.pauseMaintenance();
+            if (typedTime.isEmpty()) {
+                live.requireOwnerIsPaused();
+            } else {
+                restore(live, times.parse("--time", typedTime.get()).truncatedTo(ChronoUnit.SECONDS), text);
+            }
+            return ExitCode.OK;
+        } catch (ParameterException | CommandFailure e) {
+            throw e;
+        } catch (IOException e) {
+            throw new CommandFailure("The output cannot be written: " + e);
+        } catch (RuntimeException e) {
+            throw new CommandFailure(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+        }
+    }
+
+    private AwsSettings checkOptions() {
+        AwsSettings settings = storage.location()
+                .awsSettings()
+                .orElseThrow(
+                        () -> new ParameterException(
+                                spec.commandLine(),
+                                "give --table and --bucket. For a data directory, see docs/backup-and-restore.md#back-up-a-data-directory"));
+        // DynamoDB also takes an ARN. But maintenance obeys only a pause with the name of its table.
+        require(settings.table().matches("[\\w.-]{3,255}"), "--table must be the name of a table, and not its ARN");
+        require(!resumes || typedTime.isEmpty(), "--resume-maintenance cannot be combined with --time");
+        require(topic.isPresent() == output.isPresent(), "--topic and --output must be given together");
+        require(key.isEmpty() || topic.isPresent(), "--key needs --topic");
+        require(typedTime.isPresent() || (topic.isEmpty() && !givesUp), "--topic and --give-up need --time");
+        require(topic.isEmpty() || !givesUp, "--give-up is only for the whole log, so it cannot have --topic");
+        try {
+            topic.ifPresent(TopicName::new);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+        return settings;
+    }
+
+    private void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), otherwise);
+        }
+    }
+
+    private void restore(LiveDeployment live, Instant time, RestoreText text) throws StartupException, IOException {
+        TableRestore restore = new TableRestore(live.table(), topic.isPresent() ? "rescue" : "restored", time);
+        text.say("time", time + ". If this command stops, go on with:");
+        text.command(repetition(time, text));
+        live.bringBackMarks(time);
+        live.requireOwnBucket();
+        live.requireNeverOwner(restore.newTable());
+        live.requireOwnerIsPaused();
+        if (topic.isEmpty()) {
+            restoreStores(live, restore, text);
+            new LogRestore(live, restore.newTable(), text, environment).run(givesUp, confirmation);
+            return;
+        }
+        // A wrong file name must not show only after hours.
+        try (RescueFile file = RescueFile.create(output.orElseThrow())) {
+            restoreStores(live, restore, text);
+            new TopicRescue(live, restore.newTable(), text, environment).run(new TopicName(topic.get()), key, file);
+        }
+    }
+
+    /** Returns this command with a time that does not move. */
+    private String repetition(Instant time, RestoreText text) {
+        List<String> options = new ArrayList<>(List.of("--time", time.toString()));
+        topic.ifPresent(name -> options.addAll(List.of("--topic", name)));
+        key.ifPresent(wanted -> options.addAll(List.of("--key", wanted)));
+        output.ifPresent(file -> options.addAll(List.of("--output", file.toString())));
+        if (givesUp) {
+            options.add("--give-up");
+        }
+        return text.tidemark("restore", text.table(), options.toArray(String[]::new));
+    }
+
+    private void restoreStores(LiveDeployment live, TableRestore restore, RestoreText text) {
+        Instant start = environment.clock().instant();
+        Set<TableRestore.Wait> announced = EnumSet.noneOf(TableRestore.Wait.class);
+        try (Progress line = text.progress()) {
+            restore.run(live.backups(), environment, wait -> {
+                if (announced.add(wait)) {
+                    line.clear();
+                    text.say(
+                            "waiting",
+                            wait == TableRestore.Wait.BACKUP
+                                    ? "The backups of DynamoDB are about five minutes behind."
+                                    : "DynamoDB creates " + restore.newTable() + ". That takes from minutes to hours.");
+                }
+                Duration waited = Duration.between(start, environment.clock().instant());
+                line.show(() -> "waited %d:%02d ...".formatted(waited.toMinutes(), waited.toSecondsPart()));
+            });
+            line.clear();
+            text.say("table", restore.newTable() + " is ready. If you do not need it any more:");
+            text.command(text.aws("delete-table", restore.newTable()));
+            Optional<Long> removed = live.backups()
+                    .removeDeleteMarkers(
+                            "",
+                            restore.time(),
+                            count -> line.show(() -> "removed " + RepairText.count(count, "delete marker") + " ..."));
+            line.clear();
+            text.say(
+                    "bucket",
+                    removed.map(count -> "removed " + RepairText.count(count, "delete marker"))
+                            .orElse("has no versioning, so it has no deleted objects to bring back"));
+        }
+    }
+}

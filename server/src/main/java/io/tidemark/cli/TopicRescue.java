@@ -1,0 +1,218 @@
+package io.tidemark.cli;
+
+import io.tidemark.Tidemark;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Output;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.records.ReadCommand;
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.ItemAndObjectStores;
+import io.tidemark.server.LocalServer;
+import io.tidemark.server.ServerOptions;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.store.ForwardingObjectStore;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.ObjectWriter;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.NearestName;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.InitProducerIdParameters;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** Saves the committed records of one topic of a restored table. It writes only to that table, and never to the bucket. */
+record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeEnvironment environment) {
+    private static final String RETENTION = "retention.ms";
+    private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+
+    void run(TopicName name, Optional<String> key, RescueFile file) throws StartupException, IOException {
+        StorageBackend location = live.beside(table);
+        Topic topic;
+        try (ItemAndObjectStores opened = ItemAndObjectStores.open(location, environment)) {
+            ObjectStore bucket = new ReadOnlyBucket(opened.objects());
+            Tidemark log = new Tidemark(bucket, opened.items(), environment);
+            topic = find(log, name);
+            abortTransactions(log, topic);
+            ServerOptions options = ServerOptions.DEFAULT
+                    .withLocation(location)
+                    .withPort(0)
+                    .withKafkaPort(0)
+                    .withMaintenanceInterval(Optional.empty());
+            try (LocalServer server = LocalServer.startOn(
+                    new ItemAndObjectStores(bucket, opened.items(), Optional.empty(), () -> {}), options)) {
+                read(server.url(), name, key, file);
+            }
+        }
+        file.complete();
+        text.say("saved", RepairText.count(file.lines(), "record") + " of the topic " + name + " in " + file.path());
+        text.say("", "The file also has the keys that were erased since that time. Erase them again after a load.");
+        printNextSteps(topic, file);
+    }
+
+    private static Topic find(Tidemark log, TopicName name) {
+        List<Topic> topics = log.topics().all();
+        return topics.stream()
+                .filter(topic -> topic.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("There was no topic " + name + " at that time. If it was deleted"
+                        + " before, give an earlier --time."
+                        + NearestName.hint(
+                                name.value(),
+                                topics.stream()
+                                        .map(topic -> topic.name().value())
+                                        .toList())));
+    }
+
+    /** An open transaction would hide all later records. A new epoch aborts it, and finishes one whose end is decided. */
+    private static void abortTransactions(Tidemark log, Topic topic) {
+        log.forEachTransaction(transaction -> {
+            if (transaction.startedAt().isPresent()) {
+                log.initProducer(InitProducerIdParameters.begin(
+                        Optional.of(transaction.transactionalId()), Duration.ofMinutes(1)));
+            }
+        });
+        if (offsetsOf(log, topic).stream().anyMatch(offsets -> offsets.lastStableOffset() < offsets.highWatermark())) {
+            throw new CommandFailure("An open transaction of the restored table could not be aborted, and would hide"
+                    + " records. Run the command again. If that does not help, give a slightly different --time.");
+        }
+    }
+
+    static List<PartitionOffsets> offsetsOf(Tidemark log, Topic topic) {
+        List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
+                .mapToObj(partition -> new TopicPartition(topic.name(), partition))
+                .toList();
+        List<PartitionOffsets> offsets = new ArrayList<>();
+        for (ResultOrError<PartitionOffsetsAndSize> status : log.status(partitions)) {
+            if (status instanceof ResultOrError.Failure<PartitionOffsetsAndSize> failure) {
+                throw new CommandFailure("The offsets of " + topic.name() + " cannot be read: "
+                        + failure.details().message());
+            }
+            offsets.add(((ResultOrError.Success<PartitionOffsetsAndSize>) status)
+                    .value()
+                    .offsets());
+        }
+        return offsets;
+    }
+
+    private void read(URI server, TopicName name, Optional<String> key, RescueFile file) {
+        List<String> arguments =
+                new ArrayList<>(List.of("read", "--url=" + server, "--format=jsonl", "--order=partition"));
+        key.ifPresent(wanted -> arguments.addAll(List.of("--key", wanted)));
+        arguments.addAll(List.of("--", name.value()));
+        Output lines = new Output(file);
+        // The user's variables describe another server, and its login.
+        CommandLine.IFactory withoutVariables = new CommandLine.IFactory() {
+            @Override
+            public <K> K create(Class<K> type) throws Exception {
+                return type == ConnectionOptions.class
+                        ? type.cast(new ConnectionOptions(Map.of()))
+                        : CommandLine.defaultFactory().create(type);
+            }
+        };
+        ReadCommand read = new ReadCommand();
+        Main.parser(List.of(new CommandLine(read, withoutVariables)))
+                .setOut(lines)
+                .setErr(text.err())
+                .parseArgs(arguments.toArray(String[]::new));
+        try {
+            Terminal.withRedirectedOutput(read);
+            lines.send();
+        } catch (CommandFailure e) {
+            text.say(
+                    "failed",
+                    "If objects are missing or damaged, repair the restored table, and run this command again:");
+            text.command(text.tidemark("repair", table, "--from-table", live.table(), "--give-up"));
+            throw new CommandFailure("not rescued: " + e.getMessage()
+                    + (file.lines() == 0 ? "" : " The records that could be read are in " + file.draft() + "."));
+        }
+    }
+
+    private void printNextSteps(Topic topic, RescueFile file) {
+        Map<String, String> configs = new TreeMap<>(topic.config().defaults());
+        configs.putAll(topic.config().overrides());
+        text.say(
+                "topic",
+                RepairText.count(topic.partitionCount(), "partition") + ", and "
+                        + (configs.isEmpty()
+                                ? "only default configs"
+                                : "the configs " + RestoreText.shell(pairs(configs))));
+        String target = topic.name().value();
+        if (live.log().topics().describe(topic.name()) instanceof ResultOrError.Success) {
+            target += "-rescued";
+            text.say(
+                    "",
+                    "The deployment has a topic " + topic.name() + ". A load into it would double the records that it");
+            text.say("", "still has, so the next commands use a new topic. See docs/erasing.md#after-a-mistake.");
+        }
+        Map<String, String> duringLoad = new TreeMap<>(Map.of(RETENTION, "-1"));
+        Optional.ofNullable(configs.get(MAX_MESSAGE_BYTES)).ifPresent(size -> duringLoad.put(MAX_MESSAGE_BYTES, size));
+        text.say("next", "1. Load the file. Give each command the --url of your deployment.");
+        text.command(onTopic("topics create --partitions " + topic.partitionCount(), target, pairs(duringLoad)));
+        text.command(
+                onTopic("load --keep-partitions", target, List.of(file.path().toString())));
+        text.say(
+                "",
+                "2. Give the topic its configs. From then on, retention and compaction apply to the loaded records.");
+        text.command(onTopic(
+                "topics configure" + (configs.containsKey(RETENTION) ? "" : " --reset " + RETENTION),
+                target,
+                pairs(configs)));
+        text.say("", "3. Delete the restored table, and resume maintenance.");
+        text.command(text.aws("delete-table", table));
+        text.command(text.resumption(live.laterOwner().orElse(live.table())));
+    }
+
+    private static List<String> pairs(Map<String, String> configs) {
+        return configs.entrySet().stream()
+                .map(config -> config.getKey() + "=" + config.getValue())
+                .toList();
+    }
+
+    private static String onTopic(String command, String topic, List<String> more) {
+        List<String> words = Stream.concat(Stream.of(topic), more.stream()).toList();
+        boolean looksLikeOption = words.stream().anyMatch(word -> word.startsWith("-"));
+        return "tidemark " + command + (looksLikeOption ? " -- " : " ") + RestoreText.shell(words);
+    }
+
+    /** The bucket of the live deployment. */
+    private static final class ReadOnlyBucket extends ForwardingObjectStore {
+        ReadOnlyBucket(ObjectStore bucket) {
+            super(bucket);
+        }
+
+        @Override
+        public boolean putIfAbsent(String key, Bytes content) {
+            throw refusal();
+        }
+
+        @Override
+        public ObjectWriter write(String key) {
+            throw refusal();
+        }
+
+        @Override
+        public void delete(List<String> keys) {
+            throw refusal();
+        }
+
+        private static IllegalStateException refusal() {
+            return new IllegalStateException("The server of a rescue only reads the bucket.");
+        }
+    }
+}

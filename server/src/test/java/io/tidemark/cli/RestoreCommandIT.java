@@ -1,0 +1,496 @@
+package io.tidemark.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.layout.LastMaintenanceRun;
+import io.tidemark.layout.MaintenancePause;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.repair.TableRestore;
+import io.tidemark.server.LocalServer;
+import io.tidemark.server.ServerOptions;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.StoredObject;
+import io.tidemark.store.aws.AwsSettings;
+import io.tidemark.store.aws.AwsStores;
+import io.tidemark.store.aws.AwsTestEndpoint;
+import io.tidemark.store.aws.FaultProxy;
+import io.tidemark.store.aws.NeedsAws;
+import io.tidemark.sweep.SweepEnvironment;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.EndTransactionRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The emulator ignores the time of a restore, so most tests create the restored table at the moment that it shall have. */
+@NeedsAws
+class RestoreCommandIT {
+    private static final long[] LARGE = LongStream.range(0, 500).toArray();
+    private static final Instant TIME = Instant.parse("2026-03-04T06:00:00Z");
+    private static final String AT_TIME = "--time=" + TIME;
+
+    private final AwsSettings live = AwsTestEndpoint.newStores();
+    private final AwsStores stores = AwsTestEndpoint.open(live);
+    private final TestEnvironment env =
+            new TestEnvironment(stores.items(), stores.objects(), new Random(1), Runnable::run) {};
+    private final Topic orders = env.create("orders", 2, Map.of("retention.ms", "-1", "segment.bytes", "2000000"));
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void close() {
+        stores.close();
+    }
+
+    private void maintain(int days) {
+        for (int day = 0; day < days; day++) {
+            env.passes(Duration.ofHours(25));
+            assertThat(env.runDue(StoreInterceptor.NONE).failed()).isEmpty();
+        }
+    }
+
+    private void write(Topic topic, int partition) {
+        TestEnvironment.value(SweepEnvironment.produce(env.process(), topic, partition, LARGE));
+    }
+
+    private void writeToBothPartitions() {
+        maintain(1);
+        write(orders, 0);
+        write(orders, 1);
+    }
+
+    private String copyTable(String purpose, Instant time) {
+        String name = new TableRestore(live.table(), purpose, time).newTable();
+        AwsTestEndpoint.copyTable(live, name);
+        return name;
+    }
+
+    private CommandResult restore(String... options) {
+        return run("restore", live.table(), options);
+    }
+
+    private CommandResult run(String command, String table, String... options) {
+        return run(live.endpoint().orElseThrow(), command, table, options);
+    }
+
+    private CommandResult run(URI endpoint, String command, String table, String... options) {
+        Stream<String> place = Stream.of("--endpoint=" + endpoint, "--table=" + table, "--bucket=" + live.bucket());
+        return CommandResult.of(
+                command, Stream.concat(place, Stream.of(options)).toArray(String[]::new));
+    }
+
+    /** Runs the first command of an output that has this text. Its words must need no quotes. */
+    private static CommandResult runPrinted(CommandResult printed, String text, String... more) {
+        String line = printed.out()
+                .lines()
+                .filter(any -> any.contains("  tidemark ") && any.contains(text))
+                .findFirst()
+                .orElseThrow();
+        List<String> words = Stream.concat(Stream.of(line.strip().split(" ")), Stream.of(more))
+                .toList();
+        return CommandResult.of(words.get(1), words.stream().skip(2).toArray(String[]::new));
+    }
+
+    private Map<ItemKey, Item> liveItemsWithoutPause() {
+        Map<ItemKey, Item> items = new HashMap<>(AwsTestEndpoint.scan(live));
+        items.remove(MaintenancePause.KEY);
+        return items;
+    }
+
+    private List<StoredObject> objects() {
+        return stores.objects().list("", "", 1_000);
+    }
+
+    private boolean isPaused() {
+        return MaintenancePause.until(stores.items(), Clock.systemUTC()).isPresent();
+    }
+
+    @Test
+    void withoutATimeItOnlyPausesAndItsPrintedCommandResumes() {
+        writeToBothPartitions();
+        Map<ItemKey, Item> before = AwsTestEndpoint.scan(live);
+
+        CommandResult paused = restore();
+
+        Instant until =
+                MaintenancePause.until(stores.items(), Clock.systemUTC()).orElseThrow();
+        assertThat(paused.status()).isZero();
+        assertThat(paused.err()).isEmpty();
+        assertThat(paused.out()).contains("until " + until);
+        assertThat(run("audit", live.table()).out()).contains("paused", "until " + until, "findings  none");
+        assertThat(liveItemsWithoutPause()).isEqualTo(before);
+        assertThat(runPrinted(paused, "--resume-maintenance").status()).isZero();
+        assertThat(AwsTestEndpoint.scan(live)).isEqualTo(before);
+    }
+
+    @Test
+    void maintenanceThatMayIgnoreThePauseGetsAWarningAndTheRestoreGoesOn() {
+        write(orders, 0);
+        assertThat(stores.items().get(LastMaintenanceRun.key())).isEmpty();
+        copyTable("restored", TIME);
+
+        CommandResult result = restore(AT_TIME);
+
+        assertThat(result.err()).contains("Warning:", "maintenance_enabled = false");
+        assertThat(result.out()).contains("findings  none", "adopt-bucket");
+        assertThat(result.status()).isZero();
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "tidemark.localstack", matches = "true", disabledReason = "it restores no table")
+    void eachRefusalOfTheTimeComesAfterThePause() {
+        maintain(1);
+        assertRefusedAfterThePause("-2h", "has no point-in-time backups");
+        AwsTestEndpoint.enableBackups(live);
+        assertRefusedAfterThePause("-2h", "can be restored to a time from");
+        assertRefusedAfterThePause("2999-01-01", "is in the future");
+        assertRefusedAfterThePause("soon", "is not a clear time");
+    }
+
+    private void assertRefusedAfterThePause(String time, String reason) {
+        MaintenancePause.end(stores.items());
+        CommandResult refused = restore("--time", time);
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.err()).contains(reason);
+        assertThat(isPaused()).isTrue();
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "tidemark.localstack", matches = "true", disabledReason = "it restores no table")
+    void movingTimeIsRestoredAndThePrintedCommandFindsTheSameTable() {
+        writeToBothPartitions();
+        AwsTestEndpoint.enableBackups(live);
+        Instant inWindow = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        ConditionWaiter.holds(
+                "the backups have a whole second", () -> Instant.now().isAfter(inWindow));
+
+        CommandResult first = restore("--time=now");
+        write(orders, 0);
+        CommandResult second = runPrinted(first, "--time");
+
+        assertThat(first.out()).contains("DynamoDB creates " + live.table() + "-restored-", "orders: 0 offsets");
+        assertThat(second.out()).contains("orders: 500 offsets").doesNotContain("DynamoDB creates");
+    }
+
+    @Test
+    void tableOfThreeDaysBeforeIsRepairedAndALossNeedsGiveUp() {
+        writeToBothPartitions();
+        Topic gone = env.create("gone", 1, Map.of());
+        String restored = copyTable("restored", TIME);
+        maintain(3);
+        env.deleteBefore(new TopicPartition(orders.name(), 1), 100);
+        env.process().topics().delete(gone.name());
+        write(orders, 0);
+        write(env.create("later", 1, Map.of()), 0);
+        Map<ItemKey, Item> before = liveItemsWithoutPause();
+
+        CommandResult refused = restore(AT_TIME);
+        CommandResult declined = CommandResult.withInput(new byte[0], () -> restore(AT_TIME, "--give-up"));
+        CommandResult done = runPrinted(refused, "--time", "--give-up", "--yes");
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err()).contains("1 partition with lost records", "--give-up");
+        assertThat(refused.out())
+                .contains("repaired  orders-0", "lost: offsets 0 to 99,")
+                .doesNotContain("adopt-bucket");
+        assertThat(declined.err()).contains("give up 100 records", "Nothing was given up");
+        assertThat(done.status()).isZero();
+        assertThat(done.out())
+                .containsSubsequence(
+                        "repaired  orders-1",
+                        "findings  none",
+                        "returns   gone:",
+                        "ahead     orders: 500 offsets",
+                        "created   later: is new, with 500 offsets",
+                        "before "
+                                + MaintenancePause.until(stores.items(), Clock.systemUTC())
+                                        .orElseThrow(),
+                        "tidemark local --table " + restored,
+                        "table_name = \"" + restored + "\"",
+                        "delete-table --table-name " + live.table() + " ")
+                .doesNotContain("24 hours", "auto-approve");
+        assertThat(liveItemsWithoutPause()).isEqualTo(before);
+        assertThat(run("audit", restored, "--deep").status()).isZero();
+        assertThat(runPrinted(done, "adopt-bucket").err()).isEmpty();
+        assertThat(restore(AT_TIME).err()).contains(restored + " has adopted the bucket already");
+    }
+
+    @Test
+    void restoreThatIsKilledAtEachWriteEndsWhenItIsRepeated() {
+        AwsTestEndpoint.enableVersioning(live);
+        maintain(1);
+        write(orders, 0);
+        List<String> tables = Stream.iterate(TIME, time -> time.plusSeconds(1))
+                .limit(25)
+                .map(time -> copyTable("restored", time))
+                .toList();
+        List<String> batches = stores.objects().list("data/", "", 10).stream()
+                .map(StoredObject::key)
+                .toList();
+        maintain(3);
+        batches.forEach(key -> AwsTestEndpoint.forgetVersions(live, key));
+        Map<ItemKey, Item> before = liveItemsWithoutPause();
+        int kills = 0;
+
+        for (; ; kills++) {
+            stores.objects().putIfAbsent("tables/" + kills, Bytes.utf8("x"));
+            stores.objects().delete(List.of("tables/" + kills));
+            String time = "--time=" + TIME.plusSeconds(kills);
+            try (FaultProxy proxy = new FaultProxy(live.endpoint().orElseThrow())) {
+                BooleanSupplier wasKilled =
+                        proxy.denyAllAfter(operation -> operation.matches("(Put|Update|Delete).*"), kills + 1);
+                CommandResult killed = run(proxy.uri(), "restore", live.table(), time);
+                if (!wasKilled.getAsBoolean()) {
+                    assertThat(killed.status()).isZero();
+                    break;
+                }
+                assertThat(killed.status()).isEqualTo(1);
+            }
+            assertThat(restore(time).out())
+                    .contains("findings  none", "adopt-bucket")
+                    .doesNotContain("lost:");
+            assertThat(run("audit", tables.get(kills), "--deep").status()).isZero();
+            assertThat(stores.objects().get("tables/" + kills, 0, 1)).isPresent();
+        }
+
+        assertThat(kills).isGreaterThan(5);
+        assertThat(liveItemsWithoutPause()).isEqualTo(before);
+    }
+
+    @Test
+    void missingPermissionIsNamedWithTheMessageOfAws() {
+        maintain(1);
+        try (FaultProxy proxy = new FaultProxy(live.endpoint().orElseThrow())) {
+            proxy.deny("DescribeTable");
+
+            assertThat(run(proxy.uri(), "restore", live.table(), AT_TIME).err())
+                    .contains("dynamodb:DescribeTable", "AccessDeniedException: injected")
+                    .hasLineCount(1);
+        }
+    }
+
+    @Test
+    void emptiedBucketWithVersioningGetsAllObjectsBack() {
+        AwsTestEndpoint.enableVersioning(live);
+        writeToBothPartitions();
+        copyTable("restored", TIME);
+        List<StoredObject> before = objects();
+        stores.objects().delete(before.stream().map(StoredObject::key).toList());
+        assertThat(restore().status()).isZero();
+
+        CommandResult result = restore(AT_TIME);
+
+        assertThat(result.out())
+                .contains("removed 2 delete markers", "findings  none")
+                .doesNotContain("damaged");
+        assertThat(objects()).isEqualTo(before);
+    }
+
+    @Test
+    void bucketOfSomethingElseKeepsItsDeleteMarkers() {
+        maintain(1);
+        copyTable("restored", TIME);
+        AwsSettings other = AwsTestEndpoint.newStores();
+        AwsTestEndpoint.enableVersioning(other);
+        try (AwsStores photos = AwsTestEndpoint.open(other)) {
+            photos.objects().putIfAbsent("data/photo", Bytes.utf8("x"));
+            photos.objects().delete(List.of("data/photo"));
+
+            assertThat(restore(AT_TIME, "--bucket=" + other.bucket()).err()).contains("Check both names");
+
+            assertThat(photos.objects().list("", "", 1)).isEmpty();
+        }
+    }
+
+    @Test
+    void secondRestoreOfTheOldTableNeedsThePauseOfTheNewOne() {
+        writeToBothPartitions();
+        String first = copyTable("restored", TIME);
+        write(orders, 0);
+        String second = copyTable("restored", TIME.plusSeconds(60));
+        assertThat(runPrinted(restore(AT_TIME), "adopt-bucket").status()).isZero();
+
+        for (CommandResult refused : List.of(restore(), restore("--time=" + TIME.plusSeconds(60)))) {
+            assertThat(refused.status()).isEqualTo(1);
+            assertThat(refused.err()).contains("is not paused", "tidemark restore --table " + first);
+        }
+        assertThat(run("restore", first).status()).isZero();
+        CommandResult again = restore("--time=" + TIME.plusSeconds(60));
+
+        assertThat(again.err()).contains("also drops all records that were written since the first");
+        assertThat(again.out()).contains("findings  none", "still uses " + first, "delete-table --table-name " + first);
+        assertThat(runPrinted(again, "adopt-bucket").out()).contains("belongs to the table " + second);
+    }
+
+    @Test
+    void secondRestoreWithMissingObjectsWarnsThatTheOldTableMayHaveTheRecords() {
+        writeToBothPartitions();
+        copyTable("restored", TIME);
+        maintain(3);
+        String first = copyTable("restored", TIME.plusSeconds(60));
+        run("adopt-bucket", first);
+        run("restore", first);
+
+        CommandResult again = restore(AT_TIME);
+
+        assertThat(again.status()).isEqualTo(1);
+        assertThat(again.err())
+                .contains("may still have these records", "#restore-a-second-time", "2 partitions with lost");
+    }
+
+    @Test
+    void tableOfAnOlderLayoutIsAuditedWithoutARepairOrAMigration() {
+        env.keepLayout2();
+        writeToBothPartitions();
+        String restored = copyTable("restored", TIME);
+        assertThat(restore(AT_TIME).out()).contains("skipped", "migrate --table " + restored, "adopt-bucket");
+
+        restore("--resume-maintenance");
+        maintain(3);
+        CommandResult damaged = restore(AT_TIME);
+
+        assertThat(damaged.err()).contains("the audit has findings");
+        assertThat(damaged.out()).contains("skipped", "OBJECT_IS_COMPLETE").doesNotContain("next ");
+    }
+
+    @Test
+    void rescueSavesWhatAnOpenTransactionWouldHideAndChangesNothingLive() throws IOException, StartupException {
+        writeToBothPartitions();
+        Tidemark process = env.process();
+        writeInTransaction(process, "open");
+        TopicPartition first = new TopicPartition(orders.name(), 0);
+        TestEnvironment.value(TestEnvironment.produce(process, first, batch("-ann", Optional.empty())));
+        copyTable("rescue", TIME);
+        process.topics().delete(orders.name());
+        Map<ItemKey, Item> items = liveItemsWithoutPause();
+        List<StoredObject> objects = objects();
+        Path all = folder.resolve("all.jsonl");
+        Path ofKey = folder.resolve("key.jsonl");
+
+        CommandResult rescued = restore(AT_TIME, "--topic=orders", "--output=" + all);
+        restore(AT_TIME, "--topic=orders", "--key", "-ann", "--output=" + ofKey);
+
+        assertThat(rescued.err()).isEmpty();
+        assertThat(rescued.out())
+                .contains(
+                        "1,001 records",
+                        "erased since",
+                        "2 partitions",
+                        "segment.bytes=2000000",
+                        "--resume-maintenance");
+        assertThat(Files.readAllLines(all)).hasSize(1_001).noneMatch(line -> line.contains("\"open\""));
+        assertThat(Files.readAllLines(ofKey)).singleElement().asString().contains("\"-ann\"");
+        assertThat(folder.toFile().list()).hasSize(2);
+        assertThat(liveItemsWithoutPause()).isEqualTo(items);
+        assertThat(objects()).isEqualTo(objects);
+        assertPrintedCommandsLoad(rescued);
+    }
+
+    @Test
+    void rescueSavesATransactionWhoseCommitWasDecidedButHadNoMarker() throws IOException {
+        maintain(1);
+        ProducerEpoch producer = writeInTransaction(env.process(), "decided");
+        env.process(new FaultInjector().fail(StoreCall::isHeadUpdate))
+                .endTransaction(new EndTransactionRequest("decided", producer.producerId(), producer.epoch(), true));
+        assertThat(TestEnvironment.value(env.process().describeTransaction("decided"))
+                        .state())
+                .isEqualTo("PrepareCommit");
+        copyTable("rescue", TIME);
+        Path file = folder.resolve("orders.jsonl");
+
+        assertThat(restore(AT_TIME, "--topic=orders", "--output=" + file).err()).isEmpty();
+
+        assertThat(Files.readAllLines(file)).singleElement().asString().contains("\"decided\"");
+    }
+
+    /** The name is both the transactional id and the key of the record. */
+    private ProducerEpoch writeInTransaction(Tidemark process, String name) {
+        ProducerEpoch producer = TestEnvironment.value(
+                process.initProducer(InitProducerIdParameters.begin(Optional.of(name), Duration.ofMinutes(15))));
+        PartitionBatch batch = new PartitionBatch(
+                new TopicPartition(orders.name(), 0),
+                batch(name, Optional.of(new ProducerIdAndSequence(producer.producerId(), producer.epoch(), 0))));
+        TestEnvironment.value(process.produce(new ProduceRequest(Optional.of(name), List.of(batch)))
+                .get(0));
+        return producer;
+    }
+
+    private static Bytes batch(String key, Optional<ProducerIdAndSequence> transaction) {
+        NewRecord record = new NewRecord(1, Optional.of(Bytes.utf8(key)), Optional.of(Bytes.utf8("v")), List.of());
+        return BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, transaction, transaction.isPresent());
+    }
+
+    private static void assertPrintedCommandsLoad(CommandResult rescued) throws StartupException {
+        try (LocalServer server = LocalServer.start(ServerOptions.DEFAULT
+                .withLocation(new StorageBackend.Memory())
+                .withPort(0)
+                .withKafkaPort(0))) {
+            String url = "--url=" + server.url();
+            for (String command : List.of("topics create", "load", "topics configure")) {
+                CommandResult result = runPrinted(rescued, "tidemark " + command, url);
+                assertThat(result.status()).as(result.err()).isZero();
+            }
+            assertThat(CommandResult.of("read", "orders", "--partition=0", url).out())
+                    .hasLineCount(501);
+        }
+    }
+
+    @Test
+    void rescueThatCannotEndLeavesNoFileWithTheName() throws IOException {
+        writeToBothPartitions();
+        String restored = copyTable("rescue", TIME);
+        maintain(3);
+        Path file = folder.resolve("orders.jsonl");
+
+        assertThat(restore(AT_TIME, "--topic=order", "--output=" + file).err())
+                .contains("no topic order at that time", "orders");
+        assertThat(restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("no/file"))
+                        .err())
+                .contains("cannot be written");
+        CommandResult failed = restore(AT_TIME, "--topic=orders", "--output=" + file);
+
+        assertThat(failed.status()).isEqualTo(1);
+        assertThat(folder).isEmptyDirectory();
+        assertThat(runPrinted(failed, "repair --table " + restored, "--yes").status())
+                .isZero();
+        assertThat(runPrinted(failed, "--time").out()).contains("1,000 records", "--partitions 2 orders-rescued");
+        assertThat(runPrinted(failed, "--time").err()).contains("replaces no file");
+        assertThat(Files.readAllLines(file)).hasSize(1_000);
+    }
+}

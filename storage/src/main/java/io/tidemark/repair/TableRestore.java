@@ -1,0 +1,94 @@
+package io.tidemark.repair;
+
+import io.tidemark.layout.MaintenancePause;
+import io.tidemark.store.Backups;
+import io.tidemark.store.RuntimeEnvironment;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
+
+/**
+ * Restores a table to an earlier time, as a new table. The name of that table follows from the time, so a second run finds
+ * the work of the first one, and nothing else needs to be stored.
+ *
+ * @param purpose a word for the name, so that tables for different uses never meet
+ * @param time a whole second
+ */
+public record TableRestore(String table, String purpose, Instant time) {
+    private static final int MAX_NAME_LENGTH = 255;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final DateTimeFormatter IN_NAME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** What a restore waits for. */
+    public enum Wait {
+        /** The backups do not have the last minutes yet. */
+        BACKUP,
+        TABLE
+    }
+
+    /** Returns the name of the new table. Where it would be too long, a checksum replaces the end of the old name. */
+    public String newTable() {
+        String suffix = "-" + purpose + "-" + IN_NAME.format(time);
+        if (table.length() + suffix.length() <= MAX_NAME_LENGTH) {
+            return table + suffix;
+        }
+        CRC32 checksum = new CRC32();
+        checksum.update(table.getBytes(StandardCharsets.UTF_8));
+        String end = "-%08x%s".formatted(checksum.getValue(), suffix);
+        return table.substring(0, MAX_NAME_LENGTH - end.length()) + end;
+    }
+
+    /**
+     * Begins the restore unless the new table exists, and waits until that table is ready.
+     *
+     * @param progress is called before each pause
+     * @throws RepairException if the table cannot be restored to this time
+     */
+    public void run(Backups backups, RuntimeEnvironment environment, Consumer<Wait> progress) {
+        // After this time, maintenance deletes objects again.
+        Instant end = environment.clock().instant().plus(MaintenancePause.LENGTH);
+        Backups.TableState state = backups.stateOf(newTable());
+        while (state != Backups.TableState.READY) {
+            if (!environment.clock().instant().isBefore(end)) {
+                throw new RepairException("the table " + newTable() + " is not ready, and the pause of maintenance has"
+                        + " ended. Run the command again at once.");
+            }
+            boolean hasBegun = state == Backups.TableState.CHANGING
+                    || tryToBegin(backups, environment.clock().instant());
+            progress.accept(hasBegun ? Wait.TABLE : Wait.BACKUP);
+            environment.sleeper().sleep(POLL_INTERVAL);
+            state = backups.stateOf(newTable());
+        }
+    }
+
+    /** Returns false if the backups have not reached the time yet. */
+    private boolean tryToBegin(Backups backups, Instant now) {
+        Backups.Window window = backups.window()
+                .orElseThrow(
+                        () -> new RepairException("the table " + table + " has no point-in-time backups, so it cannot"
+                                + " be restored. Terraform's next apply turns them on, for times after that. If you have a backup"
+                                + " of another kind, see docs/reference/recovery.md#restore-by-hand."));
+        String possible = " The table " + table + " can be restored to a time from "
+                + window.earliest().plusMillis(999).truncatedTo(ChronoUnit.SECONDS) + " to "
+                + now.truncatedTo(ChronoUnit.SECONDS) + ".";
+        if (time.isBefore(window.earliest())) {
+            throw new RepairException(time + " is before the oldest backup." + possible + " If an earlier restore has"
+                    + " created this table, see docs/backup-and-restore.md#restore-a-second-time.");
+        }
+        if (time.isAfter(now)) {
+            throw new RepairException(time + " is in the future. Check its zone." + possible);
+        }
+        if (time.isAfter(window.latest())) {
+            return false;
+        }
+        backups.beginRestore(newTable(), time);
+        return true;
+    }
+}
