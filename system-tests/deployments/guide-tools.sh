@@ -78,8 +78,13 @@ start_lambda() {
 }
 
 # Runs the commands of a page, and compares their answers. A sed script as the second argument changes the page first.
+#
+# A reader agrees to each plan of Terraform, and a page shows its long answers as one line "…". Here nobody is asked, and
+# only the last line of an apply or a destroy is compared.
 run_page() {
-    sed -e "s|=infra/modules/tidemark/examples/complete|=$stack|" -e "${2:-}" "$1" >"$directory/page.md"
+    sed -e "s|=infra/modules/tidemark/examples/complete|=$stack|" -e "${2:-}" "$1" |
+        sed -E -e '/^\$ terraform .*(apply|destroy)/{s/$/ -auto-approve | grep complete!/;n;d;}' \
+            -e '/^\$ terraform .*(state rm|import)/{s|$| >/dev/null|;n;d;}' >"$directory/page.md"
     docs/session.sh "$directory/page.md" >"$directory/session" || {
         cat "$directory/session" >&2
         fail "an answer differs from $1"
