@@ -39,7 +39,7 @@ write_orders() {
         --query 'sort_by(Versions, &LastModified)[-1].[Key, VersionId]')
 }
 
-# The emulator ignores the time of a restore. So the guide restores from a copy of an earlier moment.
+# The emulator ignores the time of a restore. So the pages restore from a copy of an earlier moment.
 copy_table() {
     aws dynamodb restore-table-to-point-in-time --source-table-name "$table" --target-table-name "$1" \
         --use-latest-restorable-time >/dev/null
@@ -68,6 +68,46 @@ lose_objects() {
     [ $status = 1 ] || fail "the audit does not notice that all objects are missing: its exit status is $status"
 }
 
+# Creates the table that "tidemark restore" would create for a time. Sets time and restored.
+# usage: restore_from SOURCE restored|rescue TIME
+restore_from() {
+    time=$(date -u -d "$3" +%FT%TZ)
+    restored=$table-$2-${time//[-:]/}
+    aws dynamodb restore-table-to-point-in-time --source-table-name "$1" --target-table-name "$restored" \
+        --use-latest-restorable-time >/dev/null
+}
+
+# Runs the sections of the guide that a sed script leaves. Of a restore to a time, the guide shows only some lines. The second
+# argument matches their beginnings, and restore.out gets all lines.
+run_guide() {
+    run_page docs/backup-and-restore.md "$1
+        s/bucket=orders-log-1234/bucket=$bucket/; s/orders-log-[a-z]*-20261130T080000Z/$restored/
+        s|^. terraform|& -chdir=$stack|
+        /^. .\/tidemark restore.*--time/s#\$# 2>\&1 | tee $directory/restore.out | grep -E '^($2|tidemark:)'#
+        /^. .\/tidemark load/s/\$/ 2>\&1 | tail -n 1/
+        /^. terraform/{n;b;}
+        /^…\$/d"
+}
+
+serve_again() {
+    kill "$server"
+    wait "$server" 2>/dev/null || true
+    serve
+}
+
+# Checks that the deployment has the records of Friday, and can maintain them.
+expect_friday() {
+    serve_again
+    curl -fsS "$api/v3/clusters/local/topics/orders/partitions/0/records?offset=0&value_format=json" |
+        grep '"data":1}.*"data":2}.*"data":3}' >/dev/null || fail "the restored records cannot be read"
+    [ "$(wc -l <"$directory/shipments")" = 400 ] || fail "the topic shipments lacks records"
+    records shipments | cmp - "$directory/shipments" || fail "the repair has not brought the last write of Friday back"
+    records payments | cmp - <(awk '++seen[$1] <= 800' "$directory/payments-of-friday") ||
+        fail "the table from before the join has other records"
+    curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{}' |
+        grep '"skipped":\[],"failed":\[]' >/dev/null || fail "maintenance is paused or fails with the restored table"
+}
+
 serve
 start_gateway
 
@@ -87,32 +127,49 @@ curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{"steps":["pur
 
 forget_deleted_objects
 
-# For a table of the last day, the defaults must be enough, without steps 3 to 5.
-free_port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
-run_page docs/backup-and-restore.md "s/--source-table-name .table/--source-table-name yesterday/
-    /^\*\*3\./,/^\*\*6\./d; /^\*\*7\./,/^## /d
-    s/8089/$free_port/; s|/tmp/\([op][la]\)|$directory/\1|; s/--url .live/& --sign/"
-records payments | cmp - "$directory/payments" || fail "the deleted topic has other records after its restore"
+# The defaults must be enough to rescue a topic of the last day.
+restore_from yesterday rescue '23 hours ago'
+TIDEMARK_URL=$api run_guide "/^## Restore on AWS/,\$d; s/--time -2h/--time $time/; s|payments.jsonl|$directory/rescued.jsonl|" 'saved'
+records payments | cmp - "$directory/payments" || fail "the deleted topic has other records after its rescue"
+./tidemark topics delete payments --yes --url "$api" >/dev/null
 
-# A table of three days before needs each step.
+# A table of three days before needs each step by hand. Its switch comes last.
 lose_objects
-run_page docs/backup-and-restore.md "s/--source-table-name .table/--source-table-name friday/; /^## Restore one/,/^## /d
-    s/8089/$free_port/; s|/tmp/old|$directory/old|; s/--give-up\$/& --yes/; /y\/N/d"
-aws dynamodb delete-table --table-name friday >/dev/null
-aws dynamodb delete-table --table-name yesterday >/dev/null
+free_port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
+run_page docs/reference/recovery.md "s/--source-table-name .table/--source-table-name friday/; /^\*\*7\./,\$d
+    s/^. time=[^ ]*/\$ time=$(date -u -d '3 days ago' +%FT%TZ)/; s/8089/$free_port/; s#/tmp/\(old\|present\|copied\)#$directory/\1#g
+    s/--give-up\$/& --yes/; /y\/N/d"
 aws s3 rb --force s3://orders-copy >/dev/null
 
-kill "$server"
-wait "$server" 2>/dev/null || true
-serve
-curl -fsS "$api/v3/clusters/local/topics/orders/partitions/0/records?offset=0&value_format=json" |
-    grep '"data":1}.*"data":2}.*"data":3}' >/dev/null || fail "the restored records cannot be read"
-[ "$(wc -l <"$directory/shipments")" = 400 ] || fail "the topic shipments lacks records"
-records shipments | cmp - "$directory/shipments" || fail "the repair has not brought the last write of Friday back"
-records payments | cmp - <(awk '++seen[$1] <= 800' "$directory/payments-of-friday") ||
-    fail "the table from before the join has other records"
-curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{}' |
-    grep '"failed":\[]' >/dev/null || fail "maintenance fails with the restored table"
+# The guide restores the same time with one command, after the bucket has lost its objects again.
+aws s3 rm --recursive "s3://$bucket" >/dev/null
+restore_from friday restored '3 days ago'
+first=$restored
+echo "module \"tidemark\" { table_name = \"$first\" }" >"$stack/restore_override.tf"
+run_guide "/^## Restore one/,/^## Restore on AWS/d; /^## Restore a second/,\$d; s/'2026-11-30 08:00' --give-up/$time --give-up --yes/
+    /y\/N/d" 'in all|findings|ahead     orders'
+expect_friday
+
+# The second restore goes to a later time, and switches with the commands that it prints.
+restore_from yesterday restored '23 hours ago'
+run_guide "1,/^## Restore a second/d; s/'2026-11-30 09:00'/$time/; s/ new=[^ ]*/ new=$first/" 'findings'
+grep -q 'A second switch also drops all records' "$directory/restore.out" || fail "the second restore does not warn"
+echo "module \"tidemark\" { table_name = \"$restored\" }" >"$stack/restore_override.tf"
+sed -n '/^next/,$s/^ *//p' "$directory/restore.out" | grep -E '^(tidemark adopt-bucket|terraform|aws) ' |
+    sed "s|^tidemark|./&|; s|^terraform|& -chdir=$stack|; s/apply\$/& -auto-approve/" >"$directory/switch"
+[ "$(wc -l <"$directory/switch")" = 6 ] || fail "the restore has printed other commands: $(cat "$directory/restore.out")"
+bash -e "$directory/switch" >/dev/null
+serve_again
+records payments | cmp - "$directory/payments" || fail "the second restore has other records"
+
+# The switch by hand deletes the table of the second restore.
+run_page docs/reference/recovery.md "/^\*\*1\./,/^\*\*7\./d; s/^. restored=[^ ]*/\$ restored=$table-restored/"
+expect_friday
+aws dynamodb update-table --table-name "$table" --no-deletion-protection-enabled >/dev/null
+for unused in "$table" friday yesterday; do
+    aws dynamodb delete-table --table-name "$unused" >/dev/null
+done
+
 ./tidemark topics delete payments --yes --url "$api" >/dev/null
 ./tidemark topics delete shipments --yes --url "$api" >/dev/null
 run_page docs/reference/permissions.md
