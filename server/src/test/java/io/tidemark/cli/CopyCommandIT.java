@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @SuppressWarnings("NullAway.Init") // JUnit sets the directory
 class CopyCommandIT {
-    /** The list in docs/copy.md. A small batch stays behind if it is an orphan; the audit finds each one that is missing. */
+    /** The list in docs/reference/recovery.md. A small batch stays behind if it is an orphan; the audit finds each missing one. */
     private static final Pattern STAYS_BEHIND =
             Pattern.compile("N (server#.*|usage#.*|sweep|sweeping|run|id)|[LOW] .*");
 
