@@ -12,10 +12,12 @@ import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigDef;
@@ -118,11 +120,9 @@ final class EachConfigIT {
                 .containsExactly(name + "=" + value);
         DescribeConfigsOptions all =
                 new DescribeConfigsOptions().includeDocumentation(true).includeSynonyms(true);
-        ConfigEntry entry = admin.describeConfigs(List.of(resource), all)
-                .all()
-                .get()
-                .get(resource)
-                .get(name);
+        Map<ConfigResource, Config> described =
+                admin.describeConfigs(List.of(resource), all).all().get();
+        ConfigEntry entry = Objects.requireNonNull(described.get(resource)).get(name);
         assertThat(entry.value()).as(name).isEqualTo(value);
         assertThat(entry.source().name()).as(name).isEqualTo("DYNAMIC_" + type + "_CONFIG");
         return entry;
@@ -139,8 +139,9 @@ final class EachConfigIT {
                     .as("%s is a text", entry.name())
                     .isEqualTo(!entry.value().matches("\\d+|true|false"));
         } else {
-            assertThat(entry.documentation()).isEqualTo(ofKafka.get(entry.name()).documentation);
-            assertThat(type).as(entry.name()).isEqualTo(ofKafka.get(entry.name()).type);
+            ConfigDef.ConfigKey key = Objects.requireNonNull(ofKafka.get(entry.name()));
+            assertThat(entry.documentation()).isEqualTo(key.documentation);
+            assertThat(type).as(entry.name()).isEqualTo(key.type);
         }
     }
 }
