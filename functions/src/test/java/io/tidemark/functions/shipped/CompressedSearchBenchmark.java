@@ -68,6 +68,7 @@ public final class CompressedSearchBenchmark {
         }
     }
 
+    @SuppressWarnings("BanJNDI") // the address is that of our own child process
     private static Map<String, Double> measure(SampleDeployment sample, DeploymentPackage shipped)
             throws IOException, InterruptedException, AttachNotSupportedException {
         try (PackagedFunction function = sample.restore(shipped, "fetch")) {
