@@ -171,21 +171,17 @@ public final class EraseCommand implements Runnable {
     private String commandFor(String target, Bytes key, boolean withHistory) {
         String option = StrictUtf8Codec.decode(key.toByteArray())
                 .filter(plain -> Terminal.safe(plain).equals(plain))
-                .map(plain -> "--key=" + forShell(plain))
+                .map(plain -> "--key=" + Terminal.forShell(plain))
                 .orElseGet(() -> "--key-base64=" + Base64.getEncoder().encodeToString(key.toByteArray()));
         option += withHistory ? " --history" : "";
         String server = spec.commandLine().getParseResult().matchedOptions().stream()
                 .filter(given -> given.longestName().matches("--(url|user|ca|sign)"))
                 .distinct()
-                .flatMap(given ->
-                        given.stringValues().stream().map(value -> " " + given.longestName() + "=" + forShell(value)))
+                .flatMap(given -> given.stringValues().stream()
+                        .map(value -> " " + given.longestName() + "=" + Terminal.forShell(value)))
                 .collect(Collectors.joining());
         return "tidemark erase "
                 + (target.startsWith("-") ? option + server + " -- " + target : target + " " + option + server);
-    }
-
-    private static String forShell(String word) {
-        return word.matches("[\\w.:/-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     /** Returns the offset. A second tombstone does no harm, so the request needs no idempotency key. */
