@@ -96,7 +96,8 @@ class RandomExportsIT {
             this.random = new Random(new Random(seed).nextLong());
             this.proxy = proxy;
             this.export = new Export(directory, "seed-" + seed, proxy.url(), "seed-" + seed);
-            this.format = Format.values()[random.nextInt(Format.values().length)];
+            List<Format> formats = List.of(Format.values());
+            this.format = formats.get(random.nextInt(formats.size()));
             this.order = random.nextBoolean() ? "time" : "partition";
             this.before = random.nextBoolean() ? "" : "an earlier line\n";
         }
