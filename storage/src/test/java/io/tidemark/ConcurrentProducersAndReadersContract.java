@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs many producers and readers of one partition at the same time, each on its own thread. Each record must be stored
  * exactly once, and each reader must get all records in order. These are the invariants I1, I2, I4, I10 and I11 in
- * {@code docs/internals/architecture.md}.
+ * {@code docs/internals/invariants.md}.
  *
  * <p>Subclasses provide the stores. Several tests can use the same store, because each test creates its own topic.
  */

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Passes each call on to the store of its cause, which can count it. The cause follows from the key; see "What is stored"
- * in docs/internals/architecture.md. Thread-safe.
+ * Passes each call on to the store of its cause, which can count it. The cause follows from the key; see
+ * docs/internals/stored.md. Thread-safe.
  */
 public final class ItemsByCause extends ForwardingItemStore {
     private static final Set<String> CLUSTER_KEYS = Set.of("N", "T", "U");

@@ -149,7 +149,7 @@ final class BilledStores implements AutoCloseable {
         };
     }
 
-    /** The keys are those of "What is stored" in docs/internals/architecture.md. */
+    /** The keys are those of docs/internals/stored.md. */
     private Cause cause(String partitionKey, String sortKey, boolean isWrite) {
         if (partitionKey.startsWith("D#")) {
             return cause(isWrite ? Cause.SMALL_UPLOADS : Cause.READS, true);
