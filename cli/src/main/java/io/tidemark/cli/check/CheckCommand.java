@@ -30,8 +30,25 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = "say whether a deployment works",
         footer = {
-            "It tries each function of the API in a topic of its own, and deletes that topic again. It skips what you",
-            "may not do. Its last lines say what it has not tried.",
+            "It tries each function of the API, and each thing that Tidemark assumes of the gateway. It also works with"
+                    + " a server. Each line runs twice, and FIRST includes the start of a function. Some lines, such"
+                    + " as transaction, make several calls. The line value writes to the route values with gzip, a key"
+                    + " and a time, and tries a write that must be refused. The last lines say what was not tried.",
+            "",
+            "It writes about 9 MB into a topic whose name begins with tidemark-check-, and deletes that topic at the"
+                    + " end, also after Ctrl-C. A transactional id of the same name expires after seven days. The"
+                    + " function of --function must be among the module's subscriber_functions, and must accept the"
+                    + " value {\"tidemark_check\":true}.",
+            "",
+            "It skips a line that you may not run, and creates its topic only if you may also delete it. On a server,"
+                    + " it needs rights for the topics and transactional ids that begin with tidemark-check-, and for"
+                    + " the group tidemark-check. --function needs ALTER on the cluster.",
+            "",
+            "Status 403 fails a line if the gateway refuses each path with a colon, or if a simpler request has"
+                    + " reached the same route, as when a firewall refuses only binary bodies.",
+            "",
+            "The exit status is 1 if a line has failed. It is also 1 if the command had to skip its topic, its first"
+                    + " write, or a line that you have asked for.",
             "",
             "  tidemark check --url https://abc123.execute-api.eu-central-1.amazonaws.com --maintenance"
         })
