@@ -125,7 +125,7 @@ class IdleInvocationCostTest {
     }
 
     /**
-     * Runs the schedules of one day. The queue has a backlog and an expired lock, but no worker. As in docs/cost.md, each
+     * Runs the schedules of one day. The queue has a backlog and an expired lock, but no worker. As in docs/reference/prices.md, each
      * call is assumed to take 100 ms with 1,769 MB, and Lambda to log 1.5 KB about it. The module's tests check the
      * schedules, and that there are seven alarms.
      */

@@ -47,7 +47,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Counts the log bytes of a small write, with the module's defaults and in its frugal example, for docs/cost.md. */
+/** Counts the log bytes of a small write, with the module's defaults and in its frugal example, for docs/reference/prices.md. */
 @Isolated // captures the log
 @Exhaustive
 class LogCostTest {
@@ -89,7 +89,7 @@ class LogCostTest {
         int metrics = metricBytesOfAWrite("all");
         int access = accessLogBytes("short_access_log", "more_access_log");
 
-        assertThat(Files.readString(Path.of("../docs/cost.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/prices.md")))
                 .contains(cell(PLATFORM_BYTES), cell(metrics), cell(access))
                 .contains(total(WITHOUT_LOGS + TRACES + price(PLATFORM_BYTES) + price(metrics) + price(access)));
     }
@@ -105,7 +105,7 @@ class LogCostTest {
 
         assertThat(metricBytesOfAWrite("essential")).isZero();
         assertThat(WITHOUT_LOGS + price(access)).isLessThanOrEqualTo(4.00);
-        assertThat(Files.readString(Path.of("../docs/cost.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/prices.md")))
                 .contains(cell(access), total(WITHOUT_LOGS + price(access)));
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Counts the requests that workloads 1 to 4 of docs/cost.md cause. The producers are a model of Kafka's Java client,
+ * Counts the requests that workloads 1 to 4 of docs/reference/prices.md cause. The producers are a model of Kafka's Java client,
  * in simulated time. {@code benchmarks/aws-bill.sh} measures the same workloads with real clients.
  */
 @Exhaustive

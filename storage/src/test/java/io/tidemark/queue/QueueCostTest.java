@@ -44,7 +44,7 @@ final class QueueCostTest {
     private static final double CALL_DOLLARS =
             LambdaPrices.API_REQUEST + LambdaPrices.run(1_024, Duration.ofMillis(50));
 
-    /** The three kinds of log lines of a call, from docs/cost.md. */
+    /** The three kinds of log lines of a call, from docs/reference/prices.md. */
     private static final double LOG_DOLLARS = (800 + 490 + 500) * LambdaPrices.LOGGED_BYTE;
 
     private static final double TRACE_DOLLARS = 5.00 / MILLION;
@@ -78,7 +78,7 @@ final class QueueCostTest {
         assertThat(used.objectWrites().puts()).isZero();
     }
 
-    /** The price of a million produce requests is from docs/cost.md. It includes their keys and maintenance. */
+    /** The price of a million produce requests is from docs/reference/prices.md. It includes their keys and maintenance. */
     @ParameterizedTest
     @CsvSource({
         "1,   1,   5.34,  3.00, 8.34, 18.40",

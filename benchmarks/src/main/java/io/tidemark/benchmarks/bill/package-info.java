@@ -1,4 +1,4 @@
-/** Measures what Kafka traffic costs on AWS, with real clients and a real server. See docs/cost.md. */
+/** Measures what Kafka traffic costs on AWS, with real clients and a real server. See docs/reference/prices.md. */
 @NullMarked
 package io.tidemark.benchmarks.bill;
 

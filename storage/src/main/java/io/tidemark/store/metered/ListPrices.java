@@ -2,7 +2,7 @@ package io.tidemark.store.metered;
 
 import java.time.Duration;
 
-/** AWS's list prices for DynamoDB and for requests to S3 Standard, in us-east-1. See docs/cost.md. */
+/** AWS's list prices for DynamoDB and for requests to S3 Standard, in us-east-1. See docs/reference/prices.md. */
 public final class ListPrices {
     /** The month of AWS's price calculator. */
     public static final Duration MONTH = Duration.ofHours(730);

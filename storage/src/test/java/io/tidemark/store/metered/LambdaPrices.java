@@ -2,7 +2,7 @@ package io.tidemark.store.metered;
 
 import java.time.Duration;
 
-/** The prices of docs/cost.md that {@link ListPrices} lacks, because no process can count them. In US dollars. */
+/** The prices of docs/reference/prices.md that {@link ListPrices} lacks, because no process can count them. In US dollars. */
 public final class LambdaPrices {
     public static final double API_REQUEST = 1.00 / 1e6;
     public static final double SCHEDULED_CALL = 1.00 / 1e6;
