@@ -35,7 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing but this check starts a delivery again. So it must keep the times of docs/subscriptions.md, and nothing may stop it. */
+/**
+ * Nothing but this check starts a delivery again. So it must keep the times of docs/reference/delivery.md, and nothing
+ * may stop it.
+ */
 @ResourceLock(SilencedLogger.LOCK)
 final class CheckOfEachMinuteTest {
     @RegisterExtension

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Counts the requests of a worker whose process has its topic and its group in the caches. The prices are those of
- * docs/queues.md.
+ * docs/reference/prices.md.
  */
 final class QueueCostTest {
     private static final int RECORD_BYTES = 900;
