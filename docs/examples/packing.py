@@ -1,24 +1,20 @@
 import base64
 import json
-import sys
+import logging
 from typing import Any
+
+log = logging.getLogger()
 
 
 def handler(event: dict[str, Any], context: object) -> dict[str, Any]:
     failures = []
     for partition, records in event["records"].items():
         for record in records:
-            offset = record["offset"]
             try:
                 order = json.loads(base64.b64decode(record["value"]))
-                say(f"offset {offset}: one {order['item']}")
-            except Exception as error:  # noqa: BLE001
-                say(f"offset {offset}, delivery {record['deliveryCount']}: {error!r}")
-                failures.append({"itemIdentifier": {"partition": partition, "offset": offset}, "reason": repr(error)})
+                print("packing", order["item"], flush=True)
+            except Exception as error:
+                log.exception("delivery %d has failed", record["deliveryCount"])
+                place = {"partition": partition, "offset": record["offset"]}
+                failures.append({"itemIdentifier": place, "reason": repr(error)})
     return {"batchItemFailures": failures, "othersHandled": True}
-
-
-def say(line: str) -> None:
-    # One write, because serve.py runs several calls at once.
-    sys.stdout.write(line + "\n")
-    sys.stdout.flush()

@@ -20,15 +20,27 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compiles the Java function in docs/subscriptions.md, and calls it with an event. */
-@Exhaustive
+/** Checks the handlers that the manual shows for subscriptions and for the functions of queues. */
 class SubscriptionGuideTest {
-    private static final Path GUIDE = Path.of("..", "docs", "subscriptions.md");
+    private static final Path DOCS = Path.of("..", "docs");
+
+    /** The console blocks of the guide run the file. */
+    @ParameterizedTest
+    @CsvSource({"subscriptions.md, billing.py", "queue-functions.md, packing.py"})
+    void guideShowsTheHandlerThatItRuns(String guide, String handler) throws Exception {
+        String code = Files.readString(DOCS.resolve("examples").resolve(handler));
+
+        assertThat(Files.readString(DOCS.resolve(guide))).contains("```python\n" + code + "```");
+    }
 
     @Test
-    void javaExampleInSubscriptionGuideCompilesAndHandlesAnEvent(@TempDir Path directory) throws Exception {
-        Matcher code = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(GUIDE));
+    @Exhaustive
+    void javaExampleInReferenceCompilesAndHandlesAnEvent(@TempDir Path directory) throws Exception {
+        String page = Files.readString(DOCS.resolve("reference/delivery.md"));
+        Matcher code = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(page);
         assertThat(code.find()).isTrue();
         Path source = Files.writeString(directory.resolve("Billing.java"), code.group(1));
         int status = ToolProvider.getSystemJavaCompiler()
@@ -38,7 +50,7 @@ class SubscriptionGuideTest {
         String printed;
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
-            @SuppressWarnings("unchecked") // the guide says which types the function has
+            @SuppressWarnings("unchecked") // the page says which types the function has
             RequestHandler<KafkaEvent, String> function = (RequestHandler<KafkaEvent, String>)
                     loader.loadClass("Billing").getConstructor().newInstance();
             printed = printedBy(() -> assertThat(function.handleRequest(
