@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,27 @@ final class ManualTest {
                 .as("the version in docs/%s", page)
                 .isNotEmpty()
                 .allMatch(version.get(0)::equals);
+    }
+
+    @Test
+    void guideIsInTheIndexAndNamesNoDecisionOrEarlierRelease() throws IOException {
+        List<String> releases = find("(?m)^(\\d\\S*) ", RepositoryFiles.ROOT.resolve(".ci/releases.txt"));
+        String index = Files.readString(DOCS.resolve("README.md"));
+        List<Path> guides;
+        try (Stream<Path> files = Files.list(DOCS)) {
+            // The last two only link to the reference, for the messages of earlier releases.
+            guides = files.filter(file -> file.toString().endsWith(".md"))
+                    .filter(file -> !file.getFileName().toString().matches("(README|limits|group-configs)\\.md"))
+                    .toList();
+        }
+
+        assertThat(guides).hasSizeGreaterThan(30).allSatisfy(guide -> {
+            assertThat(index).contains("](" + guide.getFileName() + ")");
+            assertThat(find("(decisions/\\S*)", guide)).isEmpty();
+            if (!guide.endsWith("upgrading.md")) {
+                assertThat(find("(?<![\\d.])(\\d+\\.\\d+\\.\\d+)", guide)).doesNotContainAnyElementsOf(releases);
+            }
+        });
     }
 
     /** The tests of deployments run the commands of the guide. */
