@@ -32,6 +32,7 @@ final class ManualTest {
     @ParameterizedTest
     @CsvSource({
         "java.md, (?:test-|<version>)(\\d+\\.\\d+\\.\\d+)",
+        "upgrading.md, tidemark-(?:functions-)?(\\d+\\.\\d+\\.\\d+)",
         "openapi.yaml, (?m)^  version: (.*)",
         "clients.md, tidemark-(?:client-)?(\\d+\\.\\d+\\.\\d+)",
         "../clients/java/README.md, (?:client-|<version>)(\\d+\\.\\d+\\.\\d+)",
