@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,23 +53,35 @@ record SubscriptionDeliveryStarter(
      * @return the highest age of a record at which a cursor stands that is not paused; empty if one has failed
      */
     Optional<Duration> check(List<PartitionId> partitions, Consumer<SubscriptionAndPartition> start) {
-        List<Map.Entry<PartitionId, PartitionHead>> found =
-                List.copyOf(heads.readAll(partitions).entrySet());
-        List<Optional<Duration>> lags = ParallelTaskRunner.map(environment.executor(), PARALLEL, found, entry -> {
-            try {
-                List<SubscriptionCursor> behind = new ArrayList<>();
-                return wake(entry.getKey(), entry.getValue(), start, behind::add)
-                        ? Optional.of(highestLag(entry.getKey(), entry.getValue(), behind))
-                        : Optional.<Duration>empty();
-            } catch (RuntimeException e) {
-                LOG.warn("cannot check for undelivered records, partition={} reason={}", entry.getKey(), e.toString());
-                return Optional.<Duration>empty();
-            }
-        });
-        // A damaged head is not among those that were found.
-        return found.size() < partitions.size() || lags.contains(Optional.<Duration>empty())
+        Function<PartitionId, Optional<PartitionHead>> headOf = readHeads(partitions);
+        List<Optional<Duration>> lags =
+                ParallelTaskRunner.map(environment.executor(), PARALLEL, partitions, partition -> {
+                    try {
+                        List<SubscriptionCursor> behind = new ArrayList<>();
+                        return headOf.apply(partition)
+                                .filter(head -> wake(partition, head, start, behind::add))
+                                .map(head -> highestLag(partition, head, behind));
+                    } catch (RuntimeException e) {
+                        LOG.warn(
+                                "cannot check for undelivered records, partition={} reason={}",
+                                partition,
+                                e.toString());
+                        return Optional.<Duration>empty();
+                    }
+                });
+        return lags.contains(Optional.<Duration>empty())
                 ? Optional.empty()
                 : Optional.of(highest(lags.stream().flatMap(Optional::stream)));
+    }
+
+    /** One head that the store cannot return fails the request for all. Then each partition reads its own. */
+    private Function<PartitionId, Optional<PartitionHead>> readHeads(List<PartitionId> partitions) {
+        try {
+            Map<PartitionId, PartitionHead> found = heads.readAll(partitions);
+            return partition -> Optional.ofNullable(found.get(partition));
+        } catch (RuntimeException e) {
+            return heads::read;
+        }
     }
 
     /** Returns false if it has passed over an unreadable cursor. */

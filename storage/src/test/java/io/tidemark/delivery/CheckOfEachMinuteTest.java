@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.DeliveryRetryTimer;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
@@ -164,6 +165,20 @@ final class CheckOfEachMinuteTest {
         Checked checked = check();
 
         assertThat(checked.starts()).contains(billing());
+        assertThat(checked.lag()).isEmpty();
+    }
+
+    /** DynamoDB fails a whole request for many heads if it cannot return one of them. */
+    @Test
+    void headThatTheStoreCannotReturnStopsNoOtherPartitionAndLeavesTheLagUnknown() {
+        subscribeToManyPartitions();
+        env.discardStreamEvents();
+        ItemKey throttled = PartitionHead.key(env.log.topic().partition(7));
+        env.faults.fail(call -> call.kind() == StoreCall.CallType.GET_ALL || call.isFor(throttled));
+
+        Checked checked = check();
+
+        assertThat(checked.starts()).hasSize(MANY - 1).doesNotHaveDuplicates();
         assertThat(checked.lag()).isEmpty();
     }
 
