@@ -1,12 +1,13 @@
+import errno
 import subprocess
 import threading
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from conftest import PATIENCE_S, Api, page
+from conftest import HANG, PATIENCE_S, Api, page
 
-from tidemark import _connections
+from tidemark import Tidemark, WriteError, _connections
 
 THREADS = 50
 
@@ -62,3 +63,16 @@ except TidemarkError as error:
 
     assert "limit of 64 open files" in message
     assert "ulimit -n" in message
+
+
+def test_write_without_an_answer_is_unknown_while_the_caller_handles_a_lack_of_files(api: Api) -> None:
+    api.answers = 100 * [HANG]
+    topic = Tidemark(api.url, timeout_ms=200).topic("t")
+
+    try:
+        raise OSError(errno.EMFILE, "Too many open files")
+    except OSError:
+        with pytest.raises(WriteError) as failure:
+            topic.write("v")
+
+    assert (list(failure.value.unknown), failure.value.refused) == ([0], {})

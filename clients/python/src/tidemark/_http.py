@@ -228,7 +228,8 @@ class Http:
     def _unreachable(self, problem: Exception) -> TidemarkError:
         from urllib3 import exceptions
 
-        if _lacks_files(problem):
+        # These two can follow a request that was sent. An error among their causes may be one that the caller is handling.
+        if not isinstance(problem, (exceptions.ReadTimeoutError, exceptions.ProtocolError)) and _lacks_files(problem):
             limit = f"{os.sysconf('SC_OPEN_MAX')} " if hasattr(os, "sysconf") else ""
             error = TidemarkError(
                 f"This process has reached its limit of {limit}open files, and each connection needs one."
