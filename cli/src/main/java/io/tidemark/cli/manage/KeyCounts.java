@@ -59,9 +59,9 @@ final class KeyCounts {
         this.api = api;
         this.topic = topic;
         StrictUtf8Codec.decode(key.toByteArray()).ifPresent(text -> {
-            boolean isOnePage = countNewKeys(query().put("key", text), unread);
+            boolean isQuick = countNewKeys(query().put("key", text), unread);
             // An index that is still being built leaves much to scan.
-            countTexts(DecimalSpellings.of(text), hasKeyIndex && isOnePage);
+            countTexts(DecimalSpellings.of(text), hasKeyIndex && isQuick);
             otherSpacings(text).forEach(other -> countExactly(Bytes.utf8(other)));
             keys.keySet().forEach(other -> spellings.put(other, "Another spelling"));
             BinarySpellings.of(text).forEach((other, name) -> {
@@ -158,7 +158,7 @@ final class KeyCounts {
         texts.forEach(text -> countNewKeys(query().put("key", text), unread));
     }
 
-    /** Two searches can find the same key, if it has a schema. Returns whether the search needed only one page. */
+    /** Two searches can find the same key, if it has a schema. Returns false if the search has scanned much. */
     private boolean countNewKeys(ObjectNode query, Set<String> tooLarge) {
         Set<Bytes> known = Set.copyOf(keys.keySet());
         return searches.all(query, record -> {

@@ -58,12 +58,13 @@ final class KeySearches {
     }
 
     /**
-     * Passes on each record of the query once, in the offset order of its partition. Returns whether one page had them all.
+     * Passes on each record of the query once, in the offset order of its partition. Returns false if the search has
+     * scanned much: it has needed splits, or a page before the last has found nothing.
      *
      * @throws CommandFailure if a part of the topic was not searched. So does {@link #newest}.
      */
     boolean all(ObjectNode query, Consumer<Found> found) {
-        return new Search(query.put("order", "partition"), SplitRead.Kind.PARTITION, Long.MAX_VALUE, found).run() == 1;
+        return new Search(query.put("order", "partition"), SplitRead.Kind.PARTITION, Long.MAX_VALUE, found).run();
     }
 
     /** Passes on the newest record of the query, if there is one. */
@@ -89,22 +90,23 @@ final class KeySearches {
             this.found = found;
         }
 
-        /** Returns the number of pages in the chain, and one more if splits have followed. */
-        int run() {
+        /** Returns what {@link #all} does. */
+        boolean run() {
             searches++;
             bytes.restart();
             ObjectNode body = query.deepCopy().put("limit", Math.min(limit, PAGE_RECORDS));
             try (line) {
                 int maxParallel = Integer.MAX_VALUE;
-                for (int pages = 1; ; pages++) {
+                for (boolean isQuick = true; ; ) {
                     Answer<Found> page = fetch(api, call(body));
                     take(page.fields(), page.records(), Optional.empty());
                     if (count == limit || !page.fields().hasNonNull("next_page_token")) {
-                        return pages;
+                        return isQuick;
                     }
+                    isQuick &= !page.records().isEmpty();
                     if (SplitRead.isWorthIt(page.fields(), page.records().size(), limit - count, maxParallel)) {
                         if (finishInSplits(new SplitRead(kind, /* isSearch= */ true, page, Map.of(), maxParallel))) {
-                            return pages + 1;
+                            return false;
                         }
                         maxParallel = 1;
                     }

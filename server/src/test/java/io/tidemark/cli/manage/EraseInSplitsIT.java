@@ -84,10 +84,11 @@ final class EraseInSplitsIT {
                 .hasSize(8);
     }
 
-    @Test
-    void numberInATopicWithAKeyIndexIsLookedUpAndNotScanned() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void numberInATopicWithAKeyIndexIsLookedUpAndNotScanned(boolean hasManyPages) {
         direct("topics", "configure", topic, "tidemark.key.index=true");
-        proxy.rewrite(text -> text);
+        proxy.rewrite(text -> hasManyPages ? tiny(text) : text);
 
         assertThat(erase().err()).contains("--key=42.0");
         assertThat(requests).isNotEmpty().noneMatch(request -> request.contains("filters"));
