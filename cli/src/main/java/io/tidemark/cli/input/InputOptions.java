@@ -117,6 +117,9 @@ public final class InputOptions implements Cloneable {
     /** False if a log is read as up to release 0.5.0, which found only some times of its JSON objects. */
     boolean readsObjects = true;
 
+    /** Whether the time was typed on a command line, and is not from a file. */
+    boolean isTyped;
+
     /** Among so many first records, aborted ones stay. Release 0.9.0 or an earlier one has loaded them. */
     long loadedWithAborted;
 

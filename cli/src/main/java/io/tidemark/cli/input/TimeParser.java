@@ -267,8 +267,8 @@ final class TimeParser {
 
     private long atClockChange(
             long line, Calendar time, LocalDateTime local, ZoneOffsetTransition change, ZoneId where) {
-        // --dst counts more, so that a file which was loaded with it keeps its times.
-        if (!time.hasTimeOfDay() && options.dst.isEmpty()) {
+        // A date in a file must keep the time that earlier releases gave it, or a feed would write its records again.
+        if (!time.hasTimeOfDay() && options.isTyped) {
             return local.toLocalDate().atStartOfDay(where).toInstant().toEpochMilli();
         }
         long before = local.toInstant(change.getOffsetBefore()).toEpochMilli();

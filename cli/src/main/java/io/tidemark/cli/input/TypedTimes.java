@@ -78,7 +78,9 @@ public final class TypedTimes {
         }
         try {
             Matcher zoned = ZONE_AT_END.matcher(text);
-            ZoneId unnamed = text.matches(TIME_OF_DAY) ? givenZone.orElse(start.getZone()) : clock.getZone();
+            // An abbreviation, as in 17:00 CEST, belongs to the zone of the clock. The start may have only an offset.
+            boolean takesZoneOfStart = text.matches(TIME_OF_DAY) && !text.matches(".*[A-Z]{3}.*");
+            ZoneId unnamed = takesZoneOfStart ? givenZone.orElse(start.getZone()) : clock.getZone();
             return zoned.matches()
                     ? onCalendar(zoned.group(1), ZoneNames.find(zoned.group(2)), start.toInstant())
                     : onCalendar(text, unnamed, start.toInstant());
@@ -123,7 +125,9 @@ public final class TypedTimes {
         } else if (text.matches(TIME_OF_DAY)) {
             dated = LocalDate.ofInstant(sameDayAs, zone) + " " + text;
         }
-        TimeParser parser = new TimeParser(new InputOptions(), clock.withZone(zone), TimeParser.Reading.DAY_FIRST);
+        InputOptions options = new InputOptions();
+        options.isTyped = true;
+        TimeParser parser = new TimeParser(options, clock.withZone(zone), TimeParser.Reading.DAY_FIRST);
         WrittenTime written = parser.spellings().read(dated);
         Instant time = Instant.ofEpochMilli(parser.parse(1, written));
         parser.finish();

@@ -65,18 +65,18 @@ class TimesInContextTest {
                 .noneMatch(time -> time.toString().startsWith("2024-10-27T00"));
     }
 
-    /** With --dst, such a file has always been loaded, and a later load must find the same times in it. */
+    /** A later load knows the loaded records by their times, so each release must find the same times in a file. */
     @ParameterizedTest
     @CsvSource({
-        "2024-09-08, --zone=America/Santiago, 2024-09-08T04:00:00Z",
-        "2024-11-03, --zone=America/Havana, 2024-11-03T04:00:00Z",
-        "08.09.2024, --zone=America/Santiago --time-format=dd.MM.yyyy, 2024-09-08T04:00:00Z",
-        "2024-09-08, --zone=America/Santiago --dst=earlier, 2024-09-08T03:00:00Z"
+        "2024-09-08, --zone=America/Santiago, 2024-09-08T03:00:00Z, 2024-09-08T04:00:00Z",
+        "2024-11-03, --zone=America/Havana, 2024-11-03T04:00:00Z, 2024-11-03T05:00:00Z"
     })
-    void dateAloneIsTheFirstMomentOfItsDay(String date, String options, Instant expected) {
-        assertThat(load("a.csv", "day,n\n" + date + ",1\n", options.split(" ", -1))
-                        .times())
-                .containsExactly(expected);
+    void dateWhoseMidnightIsSkippedOrRepeatedNeedsDst(String date, String zone, Instant earlier, Instant later) {
+        String content = "day,n\n" + date + ",1\n";
+
+        assertThatThrownBy(() -> load("a.csv", content, zone)).hasMessageContaining("--dst");
+        assertThat(load("a.csv", content, zone, "--dst=earlier").times()).containsExactly(earlier);
+        assertThat(load("a.csv", content, zone, "--dst=later").times()).containsExactly(later);
     }
 
     @ParameterizedTest

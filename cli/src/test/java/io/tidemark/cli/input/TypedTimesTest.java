@@ -125,6 +125,19 @@ class TypedTimesTest {
         assertThat(local.parse("yesterday")).isEqualTo(first);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2024-05-01 16:00 CEST, 17:00 CEST, 2024-05-01T15:00:00Z",
+        "2024-05-01 16:00 UTC, 7:00 PM CEST, 2024-05-01T17:00:00Z",
+        "2024-01-10 16:00 Asia/Tokyo, 17:00 CET, 2024-01-10T16:00:00Z",
+        "2024-05-01 16:00 Asia/Tokyo, 5:00 PM, 2024-05-01T08:00:00Z",
+        "2024-05-01 16:00 CEST, 17:00, 2024-05-01T15:00:00Z"
+    })
+    void endTakesTheZoneOfTheStartUnlessItHasAnAbbreviation(String start, String end, Instant expected) {
+        assertThat(times.parse(end, times.parse(start, times.now())).toInstant())
+                .isEqualTo(expected);
+    }
+
     @Test
     void abbreviationOfAnotherZoneIsRefusedWithTheCause() {
         assertThatThrownBy(() -> times.parse("2026-05-20 16:00 PDT")).hasMessageContaining("several zones");

@@ -218,6 +218,23 @@ class RunningFeedIT {
         assertThat(times().stream().skip(1).map(time -> time.substring(11, 16))).containsExactly(inUtc.split(" ", -1));
     }
 
+    /** Release 0.10.0 has stored these times. With other ones, its feeds would write their records again. */
+    @Test
+    void dateWithoutAMidnightKeepsItsTimeAfterARestartAndARotation() {
+        String zone = "--zone=America/Santiago";
+        rig.append("a.csv", "day,v\n2024-09-07,a\n");
+
+        followWhile("a.csv", () -> rig.append("a.csv", "2024-09-08,b\n"), zone);
+        followWhile("a.csv", () -> rig.append("a.csv", "2024-09-09,c\n"), zone);
+        rig.rename("a.csv", "a.csv.1");
+        rig.append("a.csv", "day,v\n2024-09-10,d\n");
+        followWhile("a.csv", () -> {}, zone);
+
+        assertThat(times())
+                .containsExactly(
+                        "2024-09-07T04:00:00Z", "2024-09-08T03:00:00Z", "2024-09-09T03:00:00Z", "2024-09-10T03:00:00Z");
+    }
+
     @Test
     void timesThatStayUnclearEndTheCommand() {
         rig.append(LOG, "Nov 30 08:00:00 a\n");
