@@ -202,14 +202,20 @@ final class RangePrinter {
         }
     }
 
-    /** Release 0.10.0 saved only offsets inside its first page. They show a trim, but not a topic that was created again. */
+    /** Release 0.10.0 saved only offsets inside its first page. They show a trim of their own partitions, and no new topic. */
     private void checkWithoutToken(ReadPlace saved) {
         err.println(
                 "tidemark: " + saved.name() + " was saved inside the first page, so it cannot show whether the"
                         + " topic was created again since then. If it was, records are missing: delete that file, and start again.");
         for (PartitionTail partition : PartitionTail.of(api, selection.source(), selection.filter())) {
-            Optional.ofNullable(saved.seenBefore().get(partition.number()))
-                    .ifPresent(seen -> reportLoss(partition.number(), seen + 1, partition.start() - 1));
+            Long seen = saved.seenBefore().get(partition.number());
+            if (seen != null) {
+                reportLoss(partition.number(), seen + 1, partition.start() - 1);
+            } else if (partition.start() > 0) {
+                err.println("tidemark: partition " + partition.number() + " begins at offset " + partition.start()
+                        + ", and " + saved.name() + " cannot show whether the records before it were deleted after"
+                        + " the read began. If they were, they are missing in the output.");
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AutoClose;
@@ -76,6 +77,30 @@ final class ReleasedCursorsIT {
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.err()).contains("partition 0: the offsets 200 to 484 were deleted");
         assertThat(result.out()).endsWith(values(485, 600));
+    }
+
+    @Test
+    void placeWithoutATokenNamesEachTrimmedPartitionOfWhichItHasNoOffset() {
+        run("topics", "configure", "orders", "--partitions=3");
+        Stream.of("a", "b", "c").forEach(value -> run("write", "orders", "--partition=1", value));
+        run("write", "orders", "--partition=2", "d");
+        run("topics", "trim", "orders", "--yes", "--partition=1", "--offset=2");
+
+        CommandResult result = export("first-page").run(VALUES);
+
+        assertThat(result.status()).isZero();
+        assertThat(result.err())
+                .contains("partition 1 begins at offset 2", "cannot show whether the records before it")
+                .doesNotContain("partition 0", "partition 2");
+        assertThat(result.out().lines()).contains("c", "d");
+    }
+
+    private void run(String command, String... words) {
+        CommandResult result = CommandResult.of(
+                command,
+                Stream.concat(Stream.of(words), Stream.of("--url=" + server.url()))
+                        .toArray(String[]::new));
+        assertThat(result.status()).as(result.err()).isZero();
     }
 
     private Export export(String name) {
