@@ -103,13 +103,14 @@ final class OrphanDeleter {
         // The time of the run's start would be too early: an item may have referred to an orphan until just now.
         long nowMs =
                 orphans.isEmpty() ? startMs : items.now(environment.clock()).toEpochMilli();
-        boolean keepsJoins = orphans.stream().anyMatch(orphan -> orphan.need() == Need.KEPT_FOR_JOIN)
-                && TableIdItem.readAdoption(items)
-                        .filter(adoption -> RestoreWindow.followsAdoption(sweepStart, adoption))
-                        .isEmpty();
+        boolean hasJoins = orphans.stream().anyMatch(orphan -> orphan.need() == Need.KEPT_FOR_JOIN);
+        Optional<Instant> adoption = hasJoins ? TableIdItem.readAdoption(items) : Optional.empty();
         List<Note> notes = new ArrayList<>();
         List<Orphan> due = new ArrayList<>();
         for (Orphan orphan : orphans) {
+            boolean keepsJoins = adoption.isEmpty()
+                    || !RestoreWindow.followsAdoption(
+                            sweepStart, adoption.get(), orphan.id().timeMs());
             Note fresh = new Note(orphan.id(), nowMs, keepsJoins && orphan.need() == Need.KEPT_FOR_JOIN);
             rules.window()
                     .filter(window -> orphan.need() != Need.NOTHING)

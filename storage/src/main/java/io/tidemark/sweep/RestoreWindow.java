@@ -22,9 +22,12 @@ public record RestoreWindow(Duration length) {
     /**
      * Returns whether a sweep finds the orphans of the table that had the bucket before. Their records are not in this log,
      * although it may have their offsets. So they must not be kept like the segments of a join: no erasure would end that.
+     * A pause can delay the second sweep, so the segments that the first one can skip count in each sweep.
      */
-    static boolean followsAdoption(Instant sweepStart, Instant adoption) {
-        return sweepStart.isBefore(adoption.plus(AFTER_ADOPTION));
+    static boolean followsAdoption(Instant sweepStart, Instant adoption, long segmentMs) {
+        long ageMs = adoption.toEpochMilli() - segmentMs;
+        return sweepStart.isBefore(adoption.plus(AFTER_ADOPTION))
+                || (ageMs >= 0 && ageMs <= OrphanObjectSweep.MIN_GRACE.toMillis());
     }
 
     static RestoreWindow of(Duration grace) {

@@ -357,6 +357,21 @@ final class BucketOwnershipTest {
     }
 
     @Test
+    void segmentThatTheFirstSweepAfterAnAdoptionSkipsGetsOnlyItsDayAlsoAfterALongPause() {
+        String abandoned = env.segmentGarbage(topic.partition(0), Duration.ofMinutes(30));
+        new BucketOwnership(bucket, live).adopt(env.environment());
+        assertThat(open(live).maintain(DUE).swept()).isPresent();
+        env.passes(DAY.multipliedBy(3));
+        String replaced =
+                env.segmentGarbage(topic.partition(0), DAY.multipliedBy(3).plusHours(2));
+
+        writeAndMaintain(3);
+
+        assertThat(env.exists(abandoned)).isFalse();
+        assertThat(env.exists(replaced)).isTrue();
+    }
+
+    @Test
     void sweepDeletesNothingAfterAnAdoptionDuringItsRun() {
         writeAndMaintain(1);
         String noted = env.garbage(DAY);
