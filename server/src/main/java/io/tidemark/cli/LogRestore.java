@@ -9,6 +9,7 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.repair.LogRepair;
 import io.tidemark.repair.RepairPlan;
@@ -34,6 +35,11 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
 
     void run(boolean givesUp, Confirmation confirmation) throws StartupException {
         try (ItemAndObjectStores restored = ItemAndObjectStores.open(live.beside(table), environment)) {
+            if (!restored.objects().list("tables/", "", 1).isEmpty()) {
+                text.say("iceberg", "If you give up, delete the folder tables/NAME-NUMBER/ of each Iceberg table that");
+                text.say("", "was dropped since that time. If you switch, delete those of the tables created since.");
+                text.say("", "Nothing else deletes them. See docs/reference/recovery.md#folders-that-you-must-delete.");
+            }
             if (new StoreLayout(restored.items(), environment.clock()).reaches(ItemFormatVersion.SWAPS)) {
                 repair(restored, givesUp, confirmation);
             } else {
@@ -43,8 +49,12 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
                 text.command(text.tidemark("migrate", table));
             }
             audit(restored);
-            compare(new Tidemark(restored.objects(), restored.items(), environment), live.log());
+            Tidemark log = new Tidemark(restored.objects(), restored.items(), environment);
+            inform("the topics", () -> compare(log, live.log()));
         }
+        live.laterOwner()
+                .ifPresent(owner -> text.warn("the deployment uses the table " + owner
+                        + " now. A second switch also drops" + " all records that were written since the first one."));
         printNextSteps(live.requireOwnerIsPaused());
     }
 
@@ -100,20 +110,28 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         for (Topic topic : restored.topics().all()) {
             Optional<Topic> today = Optional.ofNullable(currentTopics.remove(topic.id()));
             if (today.isPresent()) {
-                long ahead = endOf(current, today.get()) - endOf(restored, topic);
-                text.say("ahead", topic.name() + ": " + RepairText.count(ahead, "offset"));
+                long end = endOf(restored, topic);
+                inform(topic.name(), () -> text.say("ahead", topic.name() + ": " + past(end, current, today.get())));
             } else {
                 text.say("returns", topic.name() + ": was deleted since");
             }
         }
-        currentTopics
-                .values()
-                .forEach(topic -> text.say(
-                        "created",
-                        topic.name() + ": is new, with " + RepairText.count(endOf(current, topic), "offset")));
-        live.laterOwner()
-                .ifPresent(owner -> text.warn("the deployment uses the table " + owner
-                        + " now. A second switch also drops" + " all records that were written since the first one."));
+        for (Topic topic : currentTopics.values()) {
+            inform(topic.name(), () -> text.say("created", topic.name() + ": is new, with " + past(0, current, topic)));
+        }
+    }
+
+    /** Damage in the live table is a reason for a restore, so it must not end one. */
+    private void inform(Object subject, Runnable lines) {
+        try {
+            lines.run();
+        } catch (CommandFailure | UnreadableItemException e) {
+            text.say("unknown", subject + " in the table " + live.table() + ": " + e.getMessage());
+        }
+    }
+
+    private static String past(long offsets, Tidemark log, Topic topic) {
+        return RepairText.count(endOf(log, topic) - offsets, "offset");
     }
 
     private static long endOf(Tidemark log, Topic topic) {
@@ -141,7 +159,8 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         text.command(RestoreText.shell(List.of("terraform", "import", TABLE_IN_TERRAFORM, table)));
         text.command("terraform apply");
         text.say("", "5. Before you start the producers, go through docs/backup-and-restore.md#after-the-switch.");
-        text.say("", "6. When you no longer need the old table, delete it.");
+        text.say("", "   If you use the policy of docs/reference/recovery.md#permissions, give it the new table.");
+        text.say("", "6. When you no longer need the old table, delete it. It has values that no erasure reaches.");
         text.command(text.aws("update-table", owner, "--no-deletion-protection-enabled"));
         text.command(text.aws("delete-table", owner));
     }

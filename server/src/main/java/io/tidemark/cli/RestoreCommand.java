@@ -6,6 +6,8 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.storage.StorageOptions;
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.ObjectId;
 import io.tidemark.repair.TableRestore;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -199,16 +202,20 @@ final class RestoreCommand implements Callable<Integer> {
             line.clear();
             text.say("table", restore.newTable() + " is ready. If you do not need it any more:");
             text.command(text.aws("delete-table", restore.newTable()));
-            Optional<Long> removed = live.backups()
-                    .removeDeleteMarkers(
-                            "",
-                            restore.time(),
-                            count -> line.show(() -> "removed " + RepairText.count(count, "delete marker") + " ..."));
+            // A rescue reads no file of an Iceberg table, and nothing would delete those of a dropped table again.
+            List<String> prefixes = topic.isEmpty() ? List.of("") : List.of(ObjectId.KEY_PREFIX, LogSegment.KEY_PREFIX);
+            LongConsumer show = n -> line.show(() -> "removed " + RepairText.count(n, "delete marker") + " ...");
+            Optional<Long> removed = prefixes.stream()
+                    .flatMap(prefix -> live.backups().removeDeleteMarkers(prefix, restore.time(), show).stream())
+                    .reduce(Long::sum);
             line.clear();
             text.say(
                     "bucket",
                     removed.map(count -> "removed " + RepairText.count(count, "delete marker"))
                             .orElse("has no versioning, so it has no deleted objects to bring back"));
+            if (removed.orElse(0L) > 0) {
+                text.say("", "Erased records can be back. After their next deletion, bucket_noncurrent_days restarts.");
+            }
         }
     }
 }

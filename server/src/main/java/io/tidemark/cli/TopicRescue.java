@@ -6,6 +6,7 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.records.ReadCommand;
+import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.Bytes;
@@ -153,7 +154,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                                 ? "only default configs"
                                 : "the configs " + RestoreText.shell(pairs(configs))));
         String target = topic.name().value();
-        if (live.log().topics().describe(topic.name()) instanceof ResultOrError.Success) {
+        if (isLive(topic.name())) {
             target += "-rescued";
             text.say(
                     "",
@@ -176,6 +177,14 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         text.say("", "3. Delete the restored table, and resume maintenance.");
         text.command(text.aws("delete-table", table));
         text.command(text.resumption(live.laterOwner().orElse(live.table())));
+    }
+
+    private boolean isLive(TopicName name) {
+        try {
+            return live.log().topics().describe(name) instanceof ResultOrError.Success;
+        } catch (UnreadableItemException e) {
+            return true;
+        }
     }
 
     private static List<String> pairs(Map<String, String> configs) {

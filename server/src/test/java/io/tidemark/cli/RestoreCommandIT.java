@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenancePause;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.TopicItem;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
@@ -22,9 +24,12 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
@@ -320,6 +325,81 @@ class RestoreCommandIT {
                 .contains("removed 2 delete markers", "findings  none")
                 .doesNotContain("damaged");
         assertThat(objects()).isEqualTo(before);
+    }
+
+    @Test
+    void rescueBringsBackOnlyTheObjectsOfTheLogAndSaysThatErasuresTakeLonger() {
+        AwsTestEndpoint.enableVersioning(live);
+        writeToBothPartitions();
+        maintain(1);
+        write(orders, 0);
+        copyTable("rescue", TIME);
+        List<StoredObject> ofLog = objects();
+        stores.objects().putIfAbsent("tables/pay-1/data/x.parquet", Bytes.utf8("x"));
+        stores.objects().delete(objects().stream().map(StoredObject::key).toList());
+
+        CommandResult rescued = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("orders.jsonl"));
+
+        assertThat(stores.objects().list("tables/", "", 1)).isEmpty();
+        assertThat(objects()).containsAll(ofLog);
+        assertThat(rescued.out()).contains("1,500 records", "bucket_noncurrent_days restarts");
+    }
+
+    @Test
+    void eachRunSaysWhichFoldersOfIcebergTablesNothingWillDelete() {
+        AwsTestEndpoint.enableVersioning(live);
+        maintain(1);
+        copyTable("restored", TIME);
+        stores.objects().putIfAbsent("tables/pay-1/data/x.parquet", Bytes.utf8("x"));
+        stores.objects().delete(List.of("tables/pay-1/data/x.parquet"));
+
+        for (CommandResult result : List.of(restore(AT_TIME), restore(AT_TIME))) {
+            assertThat(result.out()).contains("delete the folder tables/NAME-NUMBER/", "#folders-that-you-must-delete");
+        }
+    }
+
+    @Test
+    void damageInTheLiveTableHidesNoNextStep() {
+        writeToBothPartitions();
+        env.create("sound", 1, Map.of());
+        copyTable("restored", TIME);
+        copyTable("rescue", TIME);
+        Topic later = env.create("later", 1, Map.of());
+        stores.items().delete(PartitionHead.key(orders.partition(1)), List.of());
+        stores.items().delete(PartitionHead.key(later.partition(0)), List.of());
+        CommandResult withoutHeads = restore(AT_TIME);
+        stores.items()
+                .update(
+                        TopicItem.key(orders.name()),
+                        ItemUpdate.builder()
+                                .set(AttributePath.of("v"), ItemValue.of(99))
+                                .build());
+        CommandResult withoutTopic = restore(AT_TIME);
+        CommandResult rescued = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("orders.jsonl"));
+
+        assertThat(List.of(withoutHeads, withoutTopic, rescued))
+                .allSatisfy(
+                        result -> assertThat(result.status()).as(result.err()).isZero());
+        assertThat(withoutHeads.out())
+                .contains(
+                        "unknown   orders in the table " + live.table(),
+                        "unknown   later in",
+                        "sound: 0 offsets",
+                        "adopt-bucket");
+        assertThat(withoutTopic.out())
+                .contains("unknown   the topics in the table " + live.table(), "layout version 99", "adopt-bucket")
+                .doesNotContain("was deleted since");
+        assertThat(rescued.out()).contains("--partitions 2 orders-rescued", "--resume-maintenance");
+    }
+
+    @Test
+    void nextStepsNameThePolicyAndTheErasedValuesOfTheOldTable() {
+        maintain(1);
+        copyTable("restored", TIME);
+
+        assertThat(restore(AT_TIME).out())
+                .contains("recovery.md#permissions", "no erasure reaches")
+                .doesNotContain("bucket_noncurrent_days", "Iceberg");
     }
 
     @Test
