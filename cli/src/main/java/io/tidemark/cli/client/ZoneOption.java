@@ -39,11 +39,36 @@ public final class ZoneOption {
         return zone.orElseGet(ZoneId::systemDefault);
     }
 
-    /** Warns once in a process. For a TZ such as CET-1CEST,M3.5.0,M10.5.0/3, Java takes one offset for the whole year. */
+    /**
+     * Warns once in a process. For a TZ such as CET-1CEST,M3.5.0,M10.5.0/3, Java takes one offset for the whole year. For an
+     * unknown name, it takes GMT.
+     */
     public static void warnIfMachineZoneIsMisread(PrintWriter err) {
-        if (System.getenv().getOrDefault("TZ", "").contains(",") && !HAS_WARNED.getAndSet(true)) {
-            err.println("tidemark: Java cannot read the rules for summer time in TZ, so this command uses "
-                    + ZoneId.systemDefault() + " for the whole year. Name your zone, as in --zone Europe/Berlin.");
+        String variable = System.getenv().getOrDefault("TZ", "");
+        boolean isUnknown = variable.matches(":?(?!GMT$)[A-Za-z][A-Za-z_/-]*")
+                && ZoneId.systemDefault().getId().equals("GMT");
+        if ((isUnknown || variable.contains(",")) && !HAS_WARNED.getAndSet(true)) {
+            err.println("tidemark: "
+                    + (isUnknown
+                            ? "TZ is " + variable + ", which Java does not know"
+                            : "Java cannot read the rules for summer time in TZ")
+                    + ", so this command uses " + ZoneId.systemDefault()
+                    + " for the whole year. Name your zone, as in --zone Europe/Berlin.");
+        }
+    }
+
+    /** Warns if one end of a range is read in the zone of this machine, although the other end names a different zone. */
+    public void warnOfTwoZones(String option, String text, ZonedDateTime start, ZonedDateTime otherEnd) {
+        ZoneId machine = ZoneId.systemDefault();
+        if (zone.isEmpty() && !otherEnd.getOffset().equals(machine.getRules().getOffset(otherEnd.toInstant()))) {
+            AtomicBoolean namesNoZone = new AtomicBoolean();
+            new TypedTimes(Clock.fixed(now, machine), zone, () -> namesNoZone.set(true)).parse(text, start);
+            if (namesNoZone.get()) {
+                spec.commandLine()
+                        .getErr()
+                        .println("tidemark: " + option + " names no zone, so it is in " + machine + ", and not in "
+                                + otherEnd.getZone() + " like the other end. --zone gives both ends one zone.");
+            }
         }
     }
 

@@ -50,8 +50,13 @@ final class RangeOptions {
 
     private TypedSpan parse(ZoneOption times) {
         Optional<ZonedDateTime> typedFirst = from.map(text -> times.parse("--from", text, Optional.empty()));
-        TypedSpan range =
-                span.orElseGet(() -> TypedSpan.of(typedFirst, to.map(text -> times.parse("--to", text, typedFirst))));
+        Optional<ZonedDateTime> typedEnd = to.map(text -> times.parse("--to", text, typedFirst));
+        if (typedFirst.isPresent() && typedEnd.isPresent()) {
+            times.warnOfTwoZones(
+                    "--from", from.orElseThrow(), times.typedTimes().now(), typedEnd.get());
+            times.warnOfTwoZones("--to", to.orElseThrow(), typedFirst.get(), typedFirst.get());
+        }
+        TypedSpan range = span.orElseGet(() -> TypedSpan.of(typedFirst, typedEnd));
         Optional<Instant> first = range.first();
         Optional<Instant> end = range.end();
         if (first.isPresent() && end.isPresent() && !first.get().isBefore(end.get())) {

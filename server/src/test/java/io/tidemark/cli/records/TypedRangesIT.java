@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,33 @@ class TypedRangesIT {
         assertThat(result.status()).as(result.err()).isZero();
         assertThat(result.err().lines().filter(line -> line.contains("TZ") && line.contains("--zone")))
                 .hasSize(warnings);
+    }
+
+    @ParameterizedTest
+    @Exhaustive
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        UTC          | --from '2024-05-01 09:00' --to '10:00 America/New_York'              | --from names no zone
+        UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to '2024-05-01 10:00'         | --to names no zone
+        UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to 10:00                      |
+        UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to now                        |
+        UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to 2024-05-02 --zone UTC      |
+        Europe/Oslo  | --from 2024-01-01 --to 2024-05-01T10:00+02:00                        |
+        Europe/Berln | --from 2024-05-01                                                    | TZ is Europe/Berln
+        UTC0         | --from 2024-05-01                                                    |
+        GMT          | --from 2024-05-01                                                    |
+        """)
+    void timeInAZoneThatWasProbablyNotMeantWarns(
+            String zone, String range, @Nullable String warning, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        CommandResult result =
+                CommandProcess.run(directory, SERVER.url().toString(), "TZ=" + zone + " tidemark read hours " + range);
+
+        assertThat(result.status()).as(result.err()).isZero();
+        if (warning == null) {
+            assertThat(result.err()).isEmpty();
+        } else {
+            assertThat(result.err()).containsOnlyOnce(warning).contains("--zone");
+        }
     }
 
     private static CommandResult run(String line) {
