@@ -107,6 +107,7 @@ public final class EraseCommand implements Runnable {
         if (!open.isEmpty()) {
             listing.summarize(
                     "In each partition with the key, consumers and workers will get one record without a value.");
+            TopicLeftovers.filtersAgainstTombstones(topic, api).forEach(listing::summarize);
             confirmation.requireAlways(() -> "Erase " + count(open) + " of " + topic + "?");
             String route = needsOrders ? "/keys:erase" : "/records";
             open.keySet().forEach(partition -> tombstones.put(partition, writeTombstone(api, route, partition, key)));

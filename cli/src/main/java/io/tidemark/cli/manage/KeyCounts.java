@@ -10,6 +10,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.manage.KeySearches.Found;
 import io.tidemark.record.Bytes;
 import java.io.PrintWriter;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
@@ -63,6 +64,10 @@ final class KeyCounts {
             // An index that is still being built leaves much to scan.
             countTexts(DecimalSpellings.of(text), hasKeyIndex && isQuick);
             otherSpacings(text).forEach(other -> countExactly(Bytes.utf8(other)));
+            // A letter with an accent can be one character, or two.
+            Stream.of(Normalizer.Form.NFC, Normalizer.Form.NFD)
+                    .filter(form -> !Normalizer.isNormalized(text, form))
+                    .forEach(form -> countExactly(Bytes.utf8(Normalizer.normalize(text, form))));
             keys.keySet().forEach(other -> spellings.put(other, "Another spelling"));
             BinarySpellings.of(text).forEach((other, name) -> {
                 countExactly(other);

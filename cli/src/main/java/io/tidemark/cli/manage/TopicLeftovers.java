@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** Says what stays when a topic or its records are deleted, in one sentence for each thing. */
 final class TopicLeftovers {
+    /** The pattern of a filter that matches each record without a value. */
+    static final String TOMBSTONES = "{\"value\":[{\"exists\":false}]}";
+
     private TopicLeftovers() {}
 
     /** Call this before the deletion, which takes the subscriptions along. */
@@ -40,6 +43,23 @@ final class TopicLeftovers {
                         .filter(letters -> api.find(ApiCall.topicPath(letters)).isPresent())
                         .map(letters ->
                                 "The topic " + letters + " stays, with the dead letters." + advice.apply(letters))
+                        .toList());
+    }
+
+    /** A function that never gets the tombstone keeps its own copy of the records. */
+    static List<String> filtersAgainstTombstones(String topic, ApiClient api) {
+        return unlessRefused(
+                "A subscription with filters gets that record only if one of its patterns matches.",
+                () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
+                        .filter(found -> !found.path("filters").isEmpty()
+                                && found.path("filters")
+                                        .valueStream()
+                                        .map(Object::toString)
+                                        .noneMatch(TOMBSTONES::equals))
+                        .map(found -> "The subscription "
+                                + found.path("subscription_name").asText()
+                                + " has filters, which can leave that record out. If its function must get it, first add the pattern "
+                                + TOMBSTONES + " to them.")
                         .toList());
     }
 

@@ -291,6 +291,40 @@ final class EraseCommandIT {
     }
 
     @Test
+    void subscriptionWhoseFiltersCanMissTheTombstoneIsNamedBeforeTheQuestion() {
+        create("max.compaction.lag.ms=1d");
+        run("", "write TOPIC v -k k");
+        String create = "subscriptions create TOPIC %s --function http://127.0.0.1:" + url.getPort() + "/none%s";
+        String paid = " --filters [{\"value\":{\"type\":[\"paid\"]}}";
+        run("", create.formatted("all", ""));
+        run("", create.formatted("paid", paid + "]"));
+        run("", create.formatted("both", paid + "," + TopicLeftovers.TOMBSTONES + "]"));
+
+        assertThat(run("y\n", "erase TOPIC -k k").err())
+                .containsOnlyOnce("has filters")
+                .containsSubsequence("subscription paid has filters", TopicLeftovers.TOMBSTONES, "Erase 1 record");
+        assertThat(run("", "read TOPIC --filters [" + TopicLeftovers.TOMBSTONES + "]")
+                        .out()
+                        .lines())
+                .singleElement()
+                .asString()
+                .contains("\"offset\":1");
+        Stream.of("all", "paid", "both").forEach(name -> run("", "subscriptions delete TOPIC " + name));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Jos\u00e9, Jose\u0301", "Jose\u0301, Jos\u00e9"})
+    void sameLettersInAnotherFormOfUnicodeAreAnotherSpelling(String typed, String stored) {
+        create("max.compaction.lag.ms=1d");
+        run("", "write TOPIC v -k " + stored);
+
+        CommandResult result = result("", "erase TOPIC -y -k " + typed);
+
+        assertThat(result.err()).containsOnlyOnce("Another spelling").contains(stored);
+        assertThat(result.status()).isOne();
+    }
+
+    @Test
     void numberThatDoesNotFitHasNoSuchSpelling() {
         assertThat(BinarySpellings.of("9007199254740993").values()).containsExactly("an integer of 8 bytes");
         assertThat(BinarySpellings.of("-32769").values()).hasSize(4).doesNotContain("an integer of 2 bytes");
