@@ -117,7 +117,7 @@ def test_change_of_one_field_keeps_the_digits_of_the_others(api, topic):
 
 
 @pytest.mark.parametrize("subject", [None, "s"])
-def test_error_has_each_record_as_it_was_sent(api, subject):
+def test_error_has_each_record_as_it_was_sent(api, subject, monkeypatch):
     def reused():
         value, headers = {}, {}
         for n in range(3):
@@ -126,10 +126,13 @@ def test_error_has_each_record_as_it_was_sent(api, subject):
 
     topic = Tidemark(api.url).topic("t", form="json", subject=subject)
     api.answers.append((403, {"error_code": 40301}))
-    with pytest.raises(WriteError) as caught:
-        topic.write_all(reused())
+    with monkeypatch.context() as stopped:
+        stopped.setattr("time.time_ns", lambda: 1_700_000_000 * 10**9)
+        with pytest.raises(WriteError) as caught:
+            topic.write_all(reused())
+        records = list(caught.value.records.values())
 
-    topic.write_all(caught.value.records.values())
+    topic.write_all(records)
 
     assert api.written()[3:] == api.written()[:3]
 

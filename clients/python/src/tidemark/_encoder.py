@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from ._json import parse_exactly, to_json, with_digits
 from ._log import is_new, warn_once
 from ._records import Form, NewRecord, TopicRecord, encoded_headers, is_json, to_bytes
-from ._times import for_api
+from ._times import for_api, moves
 
 # At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change.
 _RECORD_FRAME_BYTES = 24
@@ -33,7 +33,7 @@ class Entry(NamedTuple):
 
         with suppress(Exception):
             copy = deepcopy(self.record)
-            if self.encoder.entry(self.number, copy).line == self.line:
+            if not moves(copy.time) and self.encoder.entry(self.number, copy).line == self.line:
                 return copy
         sent = parse_exactly(self.line)
         value, key = (

@@ -54,6 +54,11 @@ def time_ms(value: Time) -> int:
     return ms
 
 
+def moves(value: Time | None) -> bool:
+    """Returns whether a time counts from now, as "-1h" does."""
+    return isinstance(value, str) and not re.fullmatch(_CALENDAR, value.strip().lower())
+
+
 def _from_text(text: str) -> int | None:
     if calendar := re.fullmatch(_CALENDAR, text):
         day, minute, second, fraction, zone_hour, zone_minute = calendar.groups()
