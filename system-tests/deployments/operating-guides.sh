@@ -77,6 +77,9 @@ restore_from() {
         --use-latest-restorable-time >/dev/null
 }
 
+# The server of this script runs during a switch. adopt-bucket warns of it, unless that server is in its first minute.
+without_server_warning="/^. ..tidemark adopt-bucket/s/\$/ 2>\&1 | grep -v '^Warning: a server has used'/"
+
 # Runs the sections of the guide that a sed script leaves. Of a restore to a time, the guide shows only some lines. The second
 # argument matches their beginnings, and restore.out gets all lines.
 run_guide() {
@@ -85,6 +88,7 @@ run_guide() {
         s|^. terraform|& -chdir=$stack|
         /^. .\/tidemark restore.*--time/s#\$# 2>\&1 | tee $directory/restore.out | grep -E '^($2|tidemark:)'#
         /^. .\/tidemark load/s/\$/ 2>\&1 | tail -n 1/
+        $without_server_warning
         /^. terraform/{n;b;}
         /^…\$/d"
 }
@@ -147,7 +151,7 @@ restore_from friday restored '3 days ago'
 first=$restored
 echo "module \"tidemark\" { table_name = \"$first\" }" >"$stack/restore_override.tf"
 run_guide "/^## Restore one/,/^## Restore on AWS/d; /^## Restore a second/,\$d; s/'2026-11-30 08:00' --give-up/$time --give-up --yes/
-    /y\/N/d" 'in all|findings|ahead     orders'
+    /y\/N/d" 'in all|findings'
 expect_friday
 
 # The second restore goes to a later time, and switches with the commands that it prints.
@@ -163,7 +167,8 @@ serve_again
 records payments | cmp - "$directory/payments" || fail "the second restore has other records"
 
 # The switch by hand deletes the table of the second restore.
-run_page docs/reference/recovery.md "/^\*\*1\./,/^\*\*7\./d; s/^. restored=[^ ]*/\$ restored=$table-restored/"
+run_page docs/reference/recovery.md "/^\*\*1\./,/^\*\*7\./d; s/^. restored=[^ ]*/\$ restored=$table-restored/
+    $without_server_warning"
 expect_friday
 aws dynamodb update-table --table-name "$table" --no-deletion-protection-enabled >/dev/null
 for unused in "$table" friday yesterday; do

@@ -7,6 +7,7 @@ import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.storage.StorageOptions;
+import io.tidemark.cost.SharedUsage;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
@@ -14,6 +15,7 @@ import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.sweep.BucketOwnership;
+import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -75,11 +77,25 @@ final class AdoptBucketCommand implements Callable<Integer> {
                 spec.commandLine().getErr().println("Warning: " + problem + ". " + advice);
                 confirmation.require(() -> "Hand the bucket to the table " + table + "?");
             });
+            ownership.otherOwnerName().ifPresent(old -> warnOfServers(old, environment));
             ownership.adopt(environment);
             spec.commandLine().getOut().println("The bucket now belongs to the table " + table + ".");
             return ExitCode.OK;
         } catch (StartupException | RuntimeException e) {
             return fail(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+        }
+    }
+
+    /** A server publishes its usage once a minute, and withdraws it when it stops. The old table need not exist. */
+    private void warnOfServers(String old, RuntimeEnvironment env) {
+        PrintWriter err = spec.commandLine().getErr();
+        try (ItemAndObjectStores stores = ItemAndObjectStores.openTable(storage.locationOfOtherTable(old), env)) {
+            if (!new SharedUsage(stores.items(), env.clock(), "").ofOthers().isEmpty()) {
+                err.println("Warning: a server has used the table " + old + " in the last minutes. If it still runs,"
+                        + " stop it now. Its writes do not reach the new table.");
+            }
+        } catch (StartupException | RuntimeException e) {
+            err.println("Warning: cannot look for servers on the table " + old + ": " + e.getMessage());
         }
     }
 

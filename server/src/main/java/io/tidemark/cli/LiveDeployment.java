@@ -1,6 +1,5 @@
 package io.tidemark.cli;
 
-import io.tidemark.Tidemark;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.layout.BucketMark;
@@ -49,8 +48,14 @@ final class LiveDeployment implements AutoCloseable {
         return items;
     }
 
-    Tidemark log() {
-        return new Tidemark(stores.objects(), stores.items(), environment);
+    /** Returns the table that the deployment uses now. */
+    String tableInUse() {
+        return laterOwner().orElse(table());
+    }
+
+    /** Opens {@link #tableInUse}. */
+    ItemAndObjectStores openTableInUse() throws StartupException {
+        return ItemAndObjectStores.openTable(laterOwner().map(this::beside).orElseGet(storage::location), environment);
     }
 
     Backups backups() {

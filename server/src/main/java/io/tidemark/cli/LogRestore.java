@@ -50,11 +50,14 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
             }
             audit(restored);
             Tidemark log = new Tidemark(restored.objects(), restored.items(), environment);
-            inform("the topics", () -> compare(log, live.log()));
+            try (ItemAndObjectStores used = live.openTableInUse()) {
+                inform("the topics", () -> compare(log, new Tidemark(used.objects(), used.items(), environment)));
+            }
         }
         live.laterOwner()
                 .ifPresent(owner -> text.warn("the deployment uses the table " + owner
-                        + " now. A second switch also drops" + " all records that were written since the first one."));
+                        + " now. A second switch also drops" + " all records that were written since the first one."
+                        + " That can be more than the list shows, because both tables have used the same offsets."));
         printNextSteps(live.requireOwnerIsPaused());
     }
 
@@ -106,18 +109,23 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     private void compare(Tidemark restored, Tidemark current) {
         Map<TopicId, Topic> currentTopics = new LinkedHashMap<>();
         current.topics().all().forEach(topic -> currentTopics.put(topic.id(), topic));
-        text.say("compared", "with the table " + live.table() + ". The switch drops what that table has gained:");
+        boolean isFirst = live.laterOwner().isEmpty();
+        text.say("compared", "with the table " + live.tableInUse() + ". The switch drops what that table has gained:");
         for (Topic topic : restored.topics().all()) {
             Optional<Topic> today = Optional.ofNullable(currentTopics.remove(topic.id()));
             if (today.isPresent()) {
                 long end = endOf(restored, topic);
-                inform(topic.name(), () -> text.say("ahead", topic.name() + ": " + past(end, current, today.get())));
+                inform(topic.name(), () -> sayDistance(topic, endOf(current, today.get()) - end));
             } else {
-                text.say("returns", topic.name() + ": was deleted since");
+                text.say("returns", topic.name() + (isFirst ? ": was deleted since" : ": is not in that table"));
             }
         }
         for (Topic topic : currentTopics.values()) {
-            inform(topic.name(), () -> text.say("created", topic.name() + ": is new, with " + past(0, current, topic)));
+            String line = topic.name() + (isFirst ? ": is new, with " : ": is only in that table, with ");
+            inform(
+                    topic.name(),
+                    () -> text.say(
+                            isFirst ? "created" : "dropped", line + RepairText.count(endOf(current, topic), "offset")));
         }
     }
 
@@ -126,12 +134,14 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         try {
             lines.run();
         } catch (CommandFailure | UnreadableItemException e) {
-            text.say("unknown", subject + " in the table " + live.table() + ": " + e.getMessage());
+            text.say("unknown", subject + " in the table " + live.tableInUse() + ": " + e.getMessage());
         }
     }
 
-    private static String past(long offsets, Tidemark log, Topic topic) {
-        return RepairText.count(endOf(log, topic) - offsets, "offset");
+    private void sayDistance(Topic topic, long ahead) {
+        if (ahead != 0) {
+            text.say(ahead > 0 ? "ahead" : "behind", topic.name() + ": " + RepairText.count(Math.abs(ahead), "offset"));
+        }
     }
 
     private static long endOf(Tidemark log, Topic topic) {
@@ -141,7 +151,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     }
 
     private void printNextSteps(Instant deadline) {
-        String owner = live.laterOwner().orElse(live.table());
+        String owner = live.tableInUse();
         text.say("next", "The deployment still uses " + owner + ". Finish these steps before " + deadline + ".");
         text.say(
                 "",

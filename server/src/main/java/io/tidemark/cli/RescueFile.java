@@ -30,6 +30,9 @@ final class RescueFile extends OutputStream {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandFailure(path + " exists, and a rescue replaces no file. Give another name to --output.");
         }
+        if (path.getParent() != null && !Files.isDirectory(path.getParent())) {
+            throw new CommandFailure("The output cannot be written: there is no directory " + path.getParent() + ".");
+        }
         Path draft = Path.of(path + ".incomplete");
         FileChannel channel =
                 FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);

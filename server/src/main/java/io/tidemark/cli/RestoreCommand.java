@@ -134,6 +134,9 @@ final class RestoreCommand implements Callable<Integer> {
         require(settings.table().matches("[\\w.-]{3,255}"), "--table must be the name of a table, and not its ARN");
         require(!resumes || typedTime.isEmpty(), "--resume-maintenance cannot be combined with --time");
         require(topic.isPresent() == output.isPresent(), "--topic and --output must be given together");
+        require(
+                output.filter(file -> file.toString().endsWith(".gz")).isEmpty(),
+                "--output is not compressed, so leave .gz out");
         require(key.isEmpty() || topic.isPresent(), "--key needs --topic");
         require(typedTime.isPresent() || (topic.isEmpty() && !givesUp), "--topic and --give-up need --time");
         require(topic.isEmpty() || !givesUp, "--give-up is only for the whole log, so it cannot have --topic");

@@ -33,14 +33,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Saves the committed records of one topic of a restored table. It writes only to that table, and never to the bucket. */
 record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeEnvironment environment) {
-    private static final String RETENTION = "retention.ms";
-    private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+    /** The topic's own limits may have been higher when a record was written, so the load has none. */
+    private static final Map<String, String> DURING_LOAD = new TreeMap<>(Map.of(
+            "retention.ms", "-1",
+            "max.message.bytes", Integer.toString(Integer.MAX_VALUE),
+            "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE)));
 
     void run(TopicName name, Optional<String> key, RescueFile file) throws StartupException, IOException {
         StorageBackend location = live.beside(table);
@@ -60,9 +64,17 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                 read(server.url(), name, key, file);
             }
         }
+        if (file.lines() == 0) {
+            throw new CommandFailure("not rescued: the topic " + name + " had no record"
+                    + key.map(wanted -> " with the key " + wanted).orElse("") + " at that time. "
+                    + (key.isPresent() ? "Check the key, or give" : "Give")
+                    + " an earlier --time. Maintenance is still paused.");
+        }
         file.complete();
         text.say("saved", RepairText.count(file.lines(), "record") + " of the topic " + name + " in " + file.path());
-        text.say("", "The file also has the keys that were erased since that time. Erase them again after a load.");
+        if (key.isEmpty()) {
+            text.say("", "The file also has the keys that were erased since that time. Erase them again after a load.");
+        }
         printNextSteps(topic, file);
     }
 
@@ -144,7 +156,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         }
     }
 
-    private void printNextSteps(Topic topic, RescueFile file) {
+    private void printNextSteps(Topic topic, RescueFile file) throws StartupException {
         Map<String, String> configs = new TreeMap<>(topic.config().defaults());
         configs.putAll(topic.config().overrides());
         text.say(
@@ -153,38 +165,55 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                         + (configs.isEmpty()
                                 ? "only default configs"
                                 : "the configs " + RestoreText.shell(pairs(configs))));
-        String target = topic.name().value();
-        if (isLive(topic.name())) {
-            target += "-rescued";
-            text.say(
-                    "",
-                    "The deployment has a topic " + topic.name() + ". A load into it would double the records that it");
-            text.say("", "still has, so the next commands use a new topic. See docs/erasing.md#after-a-mistake.");
-        }
-        Map<String, String> duringLoad = new TreeMap<>(Map.of(RETENTION, "-1"));
-        Optional.ofNullable(configs.get(MAX_MESSAGE_BYTES)).ifPresent(size -> duringLoad.put(MAX_MESSAGE_BYTES, size));
-        text.say("next", "1. Load the file. Give each command the --url of your deployment.");
-        text.command(onTopic("topics create --partitions " + topic.partitionCount(), target, pairs(duringLoad)));
+        String target = chooseTarget(topic);
+        text.say("next", "1. Load the file. Give each command the --url of your deployment. Stop if one fails.");
+        text.command(onTopic("topics create --partitions " + topic.partitionCount(), target, pairs(DURING_LOAD)));
         text.command(
                 onTopic("load --keep-partitions", target, List.of(file.path().toString())));
         text.say(
                 "",
                 "2. Give the topic its configs. From then on, retention and compaction apply to the loaded records.");
-        text.command(onTopic(
-                "topics configure" + (configs.containsKey(RETENTION) ? "" : " --reset " + RETENTION),
-                target,
-                pairs(configs)));
-        text.say("", "3. Delete the restored table, and resume maintenance.");
+        String resets = DURING_LOAD.keySet().stream()
+                .filter(name -> !configs.containsKey(name))
+                .map(name -> " --reset " + name)
+                .collect(Collectors.joining());
+        text.command(onTopic("topics configure" + resets, target, pairs(configs)));
+        text.say("", "3. Only if the load has succeeded, delete the restored table, and resume maintenance.");
         text.command(text.aws("delete-table", table));
-        text.command(text.resumption(live.laterOwner().orElse(live.table())));
+        text.command(text.resumption(live.tableInUse()));
     }
 
-    private boolean isLive(TopicName name) {
-        try {
-            return live.log().topics().describe(name) instanceof ResultOrError.Success;
+    /** Returns a name that no topic of the deployment has, and says why if it is not the old one. */
+    private String chooseTarget(Topic topic) throws StartupException {
+        Map<String, Topic> today = new TreeMap<>();
+        try (ItemAndObjectStores used = live.openTableInUse()) {
+            new Tidemark(used.objects(), used.items(), environment)
+                    .topics()
+                    .all()
+                    .forEach(any -> today.put(any.name().value(), any));
         } catch (UnreadableItemException e) {
-            return true;
+            text.say("", "The topics of the deployment cannot be read, so the next commands use a new topic.");
+            return topic.name() + "-rescued";
         }
+        Topic namesake = today.get(topic.name().value());
+        if (namesake == null) {
+            return topic.name().value();
+        } else if (namesake.id().equals(topic.id())) {
+            text.say("", "This topic was not deleted since. If you look for a deleted one, give an earlier --time.");
+            text.say("", "A load into it would double its records, so the next commands use a new topic.");
+            text.say("", "See docs/erasing.md#after-a-mistake.");
+        } else {
+            String partitions = RepairText.count(namesake.partitionCount(), "partition");
+            text.say("", "It was deleted and created again, with " + partitions + ". Producers write to that topic.");
+            text.say(
+                    "",
+                    "The next commands use another name. To get the old one, see docs/reference/recovery.md#a-rescue.");
+        }
+        String target = topic.name() + "-rescued";
+        for (int number = 2; today.containsKey(target); number++) {
+            target = topic.name() + "-rescued-" + number;
+        }
+        return target;
     }
 
     private static List<String> pairs(Map<String, String> configs) {

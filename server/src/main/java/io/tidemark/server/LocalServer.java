@@ -28,6 +28,7 @@ import io.tidemark.server.runtime.ServerPool;
 import io.tidemark.store.RetryingItemStore;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.sweep.BucketOwnership;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -100,8 +101,24 @@ public final class LocalServer implements AutoCloseable {
     static LocalServer start(ServerOptions options, UnaryOperator<ItemAndObjectStores> decorate)
             throws StartupException {
         ServerEnvironment system = SystemEnvironment.create();
-        ItemAndObjectStores stores = decorate.apply(ItemAndObjectStores.open(options.location(), system.storage()));
-        return listen(stores, system, options);
+        ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system.storage());
+        warnOfOtherOwner(stores);
+        return listen(decorate.apply(stores), system, options);
+    }
+
+    /** It is no refusal, because users look at a restored table with a server before they switch to it. */
+    private static void warnOfOtherOwner(ItemAndObjectStores stores) {
+        try {
+            new BucketOwnership(stores.objects(), stores.items())
+                    .otherOwner()
+                    .ifPresent(owner -> LOG.warn(
+                            "the bucket belongs to {}, so writes to this server do not reach that deployment, and can be lost."
+                                    + " Unless you only want to read the table {}, stop this server, and correct --table",
+                            owner,
+                            stores.items().tableName().orElseThrow()));
+        } catch (RuntimeException e) {
+            LOG.warn("cannot check which table the bucket belongs to: {}", e.getMessage());
+        }
     }
 
     /** Starts a server on open stores, which it treats like those of the options' location. It closes them. */

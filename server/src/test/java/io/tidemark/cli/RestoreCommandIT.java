@@ -3,6 +3,7 @@ package io.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.cost.SharedUsage;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
@@ -17,6 +18,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.repair.TableRestore;
 import io.tidemark.server.LocalServer;
+import io.tidemark.server.LoggedLines;
 import io.tidemark.server.ServerOptions;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
@@ -209,7 +211,9 @@ class RestoreCommandIT {
         write(orders, 0);
         CommandResult second = runPrinted(first, "--time");
 
-        assertThat(first.out()).contains("DynamoDB creates " + live.table() + "-restored-", "orders: 0 offsets");
+        assertThat(first.out())
+                .contains("DynamoDB creates " + live.table() + "-restored-", "compared")
+                .doesNotContain("ahead");
         assertThat(second.out()).contains("orders: 500 offsets").doesNotContain("DynamoDB creates");
     }
 
@@ -361,8 +365,9 @@ class RestoreCommandIT {
     @Test
     void damageInTheLiveTableHidesNoNextStep() {
         writeToBothPartitions();
-        env.create("sound", 1, Map.of());
+        Topic sound = env.create("sound", 1, Map.of());
         copyTable("restored", TIME);
+        write(sound, 0);
         copyTable("rescue", TIME);
         Topic later = env.create("later", 1, Map.of());
         stores.items().delete(PartitionHead.key(orders.partition(1)), List.of());
@@ -384,7 +389,7 @@ class RestoreCommandIT {
                 .contains(
                         "unknown   orders in the table " + live.table(),
                         "unknown   later in",
-                        "sound: 0 offsets",
+                        "sound: 500 offsets",
                         "adopt-bucket");
         assertThat(withoutTopic.out())
                 .contains("unknown   the topics in the table " + live.table(), "layout version 99", "adopt-bucket")
@@ -439,6 +444,139 @@ class RestoreCommandIT {
     }
 
     @Test
+    void serverWarnsAtItsStartIfAnotherTableHasTheBucket() throws StartupException {
+        writeToBothPartitions();
+        String restored = copyTable("restored", TIME);
+        assertThat(linesOfAStart()).isEmpty();
+
+        run("adopt-bucket", restored);
+
+        assertThat(linesOfAStart())
+                .singleElement()
+                .asString()
+                .contains("belongs to the table " + restored, "do not reach");
+    }
+
+    @Test
+    void adoptionWarnsOfAServerOnTheOldTable() {
+        writeToBothPartitions();
+        String restored = copyTable("restored", TIME);
+        new SharedUsage(stores.items(), Clock.systemUTC(), "forgotten").publish("{}");
+
+        CommandResult adopted = run("adopt-bucket", restored);
+
+        assertThat(adopted.status()).isZero();
+        assertThat(adopted.err()).contains("a server has used the table " + live.table());
+    }
+
+    private List<String> linesOfAStart() throws StartupException {
+        StorageBackend location =
+                new StorageBackend.Endpoint(live.endpoint().orElseThrow(), live.table(), live.bucket(), live.region());
+        try (LoggedLines lines = new LoggedLines(LocalServer.class.getName())) {
+            LocalServer.start(ServerOptions.DEFAULT
+                            .withLocation(location)
+                            .withPort(0)
+                            .withKafkaPort(0)
+                            .withMaintenanceInterval(Optional.empty()))
+                    .close();
+            return lines.take().stream()
+                    .filter(line -> line.contains(live.table()))
+                    .toList();
+        }
+    }
+
+    @Test
+    void afterASwitchItComparesWithTheTableThatIsInUse() {
+        writeToBothPartitions();
+        env.create("quiet", 1, Map.of());
+        Topic lat = env.create("lat", 1, Map.of());
+        write(lat, 0);
+        String first = copyTable("restored", TIME);
+        env.process().topics().delete(lat.name());
+        write(orders, 0);
+        write(env.create("newer", 1, Map.of()), 0);
+        copyTable("restored", TIME.plusSeconds(60));
+        copyTable("rescue", TIME.plusSeconds(60));
+        run("adopt-bucket", first);
+        run("restore", first);
+        String time = "--time=" + TIME.plusSeconds(60);
+
+        CommandResult again = restore(time);
+        CommandResult rescued = restore(time, "--topic=newer", "--output=" + folder.resolve("newer.jsonl"));
+
+        assertThat(again.out())
+                .contains(
+                        "with the table " + first,
+                        "dropped   lat: is only in that table, with 500 offsets",
+                        "behind    orders: 500 offsets",
+                        "returns   newer: is not in that table")
+                .doesNotContain("quiet");
+        assertThat(again.err()).contains("more than the list shows");
+        assertThat(rescued.out()).contains("--partitions 1 newer ").doesNotContain("newer-rescued");
+    }
+
+    @Test
+    void rescueOfNoRecordFailsAndLeavesNoFile() {
+        writeToBothPartitions();
+        env.create("empty", 1, Map.of());
+        copyTable("rescue", TIME);
+        String output = "--output=" + folder.resolve("none.jsonl");
+
+        CommandResult ofKey = restore(AT_TIME, "--topic=orders", "--key=C17", output);
+        CommandResult ofTopic = restore(AT_TIME, "--topic=empty", output);
+
+        assertThat(List.of(ofKey, ofTopic)).allSatisfy(result -> {
+            assertThat(result.status()).isEqualTo(1);
+            assertThat(result.err()).contains("not rescued", "earlier --time");
+            assertThat(result.out()).doesNotContain("saved", "tidemark load");
+        });
+        assertThat(ofKey.err()).contains("the key C17");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void rescueTellsATopicThatStillExistsFromOneThatWasCreatedAgain() {
+        writeToBothPartitions();
+        copyTable("rescue", TIME);
+        CommandResult same = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("a"));
+        env.process().topics().delete(orders.name());
+        env.create("orders", 1, Map.of());
+        env.create("orders-rescued", 1, Map.of());
+
+        CommandResult other = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("b"));
+
+        assertThat(same.out()).contains("would double", "was not deleted since", "earlier --time");
+        assertThat(other.out())
+                .contains("created again, with 1 partition", "--partitions 2 orders-rescued-2 ")
+                .doesNotContain("would double");
+    }
+
+    @Test
+    void printedCommandsLoadRecordsThatTheConfigsOfTheTopicWouldRefuse() throws StartupException {
+        maintain(1);
+        Topic odd = env.create(
+                "odd", 1, Map.of("max.message.bytes", "3000000", "message.timestamp.after.max.ms", "9000000000000"));
+        NewRecord record = new NewRecord(
+                Instant.now().plus(Duration.ofDays(5)).toEpochMilli(),
+                Optional.empty(),
+                Optional.of(Bytes.utf8("v".repeat(1_500_000))),
+                List.of());
+        TestEnvironment.value(TestEnvironment.produce(
+                env.process(),
+                new TopicPartition(odd.name(), 0),
+                BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, Optional.empty(), false)));
+        copyTable("rescue", TIME);
+        env.process().topics().delete(odd.name());
+
+        CommandResult rescued = restore(AT_TIME, "--topic=odd", "--output=" + folder.resolve("odd.jsonl"));
+
+        assertPrintedCommandsLoad(rescued, "odd", 1);
+        // A record can be older than a lower limit, so the load must not depend on the limit of the topic.
+        assertThat(rescued.out())
+                .containsSubsequence("max.message.bytes=2147483647", "topics configure", "max.message.bytes=3000000");
+    }
+
+    @Test
     void secondRestoreWithMissingObjectsWarnsThatTheOldTableMayHaveTheRecords() {
         writeToBothPartitions();
         copyTable("restored", TIME);
@@ -484,7 +622,7 @@ class RestoreCommandIT {
         Path ofKey = folder.resolve("key.jsonl");
 
         CommandResult rescued = restore(AT_TIME, "--topic=orders", "--output=" + all);
-        restore(AT_TIME, "--topic=orders", "--key", "-ann", "--output=" + ofKey);
+        CommandResult rescuedKey = restore(AT_TIME, "--topic=orders", "--key", "-ann", "--output=" + ofKey);
 
         assertThat(rescued.err()).isEmpty();
         assertThat(rescued.out())
@@ -499,7 +637,8 @@ class RestoreCommandIT {
         assertThat(folder.toFile().list()).hasSize(2);
         assertThat(liveItemsWithoutPause()).isEqualTo(items);
         assertThat(objects()).isEqualTo(objects);
-        assertPrintedCommandsLoad(rescued);
+        assertThat(rescuedKey.out()).doesNotContain("Erase them again");
+        assertPrintedCommandsLoad(rescued, "orders", 501);
     }
 
     @Test
@@ -536,7 +675,8 @@ class RestoreCommandIT {
         return BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, transaction, transaction.isPresent());
     }
 
-    private static void assertPrintedCommandsLoad(CommandResult rescued) throws StartupException {
+    private static void assertPrintedCommandsLoad(CommandResult rescued, String topic, int inFirstPartition)
+            throws StartupException {
         try (LocalServer server = LocalServer.start(ServerOptions.DEFAULT
                 .withLocation(new StorageBackend.Memory())
                 .withPort(0)
@@ -546,8 +686,8 @@ class RestoreCommandIT {
                 CommandResult result = runPrinted(rescued, "tidemark " + command, url);
                 assertThat(result.status()).as(result.err()).isZero();
             }
-            assertThat(CommandResult.of("read", "orders", "--partition=0", url).out())
-                    .hasLineCount(501);
+            assertThat(CommandResult.of("read", topic, "--partition=0", url).out())
+                    .hasLineCount(inFirstPartition);
         }
     }
 
@@ -562,7 +702,10 @@ class RestoreCommandIT {
                 .contains("no topic order at that time", "orders");
         assertThat(restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("no/file"))
                         .err())
-                .contains("cannot be written");
+                .contains("cannot be written", "no directory " + folder.resolve("no"));
+        assertThat(restore(AT_TIME, "--topic=orders", "--output=" + file + ".gz")
+                        .err())
+                .contains("not compressed");
         CommandResult failed = restore(AT_TIME, "--topic=orders", "--output=" + file);
 
         assertThat(failed.status()).isEqualTo(1);
