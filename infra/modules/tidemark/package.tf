@@ -4,7 +4,9 @@
 # old object first, then upload the new one, and then update the functions. With create_before_destroy, a failed upgrade
 # would leave the old object for the next apply to delete, even if that apply goes back to the same key.
 resource "aws_s3_object" "package" {
-  count = var.package_file == null ? 0 : 1
+  # This tests for null, and also has a result if only the apply knows the path: [*] makes an empty list of null, and no
+  # string has an attribute. The result of "== null" would be unknown, which count refuses.
+  count = can(var.package_file[*].no_attribute) ? 0 : 1
 
   bucket = aws_s3_bucket.log.bucket
   key    = "functions/${filesha256(var.package_file)}.zip"

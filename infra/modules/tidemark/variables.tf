@@ -92,7 +92,7 @@ variable "permissions_boundary" {
 # Functions
 
 variable "package_file" {
-  description = "Path of function.zip, the package with all functions. The module uploads it to functions/ in its bucket. If only the apply knows the path, wrap it in coalesce(), so that the plan knows that it is set. Or give s3_bucket and s3_key."
+  description = "Path of function.zip, the package with all functions. The module uploads it to functions/ in its bucket. Or give s3_bucket and s3_key."
   type        = string
   default     = null
 

@@ -300,6 +300,15 @@ run "package_from_s3" {
   }
 }
 
+# The plan fails if the number of uploads depends on an unknown value.
+run "package_that_only_the_apply_knows_is_planned" {
+  command = plan
+
+  module {
+    source = "./tests/computed-package"
+  }
+}
+
 run "permissions_boundary_limits_every_role" {
   command = plan
 
