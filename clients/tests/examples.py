@@ -85,7 +85,7 @@ server.serve_forever()
 def extract(root):
     for page in PAGES:
         for name, code in re.findall(r"^```\w+ (\S+)\n(.*?)^```", (root / page).read_text(), re.MULTILINE | re.DOTALL):
-            max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES else MAX_LINES
+            max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES or name.lower().startswith("account.") else MAX_LINES
             max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
             max_lines = MAX_LINES_OF_THE_COPY if name == "copy_topic.py" else max_lines
             max_lines = MAX_LINES_OF_THE_GROUPS if name == "by_key.py" else max_lines
@@ -187,18 +187,16 @@ def run_all(language):
     assert len(re.findall("tea|milk|rice|salt", output(command(language, "catch_up")))) == 4
     assert output(command(language, "catch_up")) == ""
 
+    # The worker gets this tombstone before the last item. If it failed on it, a lag would stay.
+    call("POST", "/topics/orders/records", {"key": {"type": "STRING", "data": "o-18"}, "value": None})
+    output(command(language, "write_event", {"id": "o-18", "item": "oil"}))
     with running(command(language, "worker")) as lines:
-        assert {re.search("tea|milk|rice|salt", next(lines))[0] for _ in range(4)} == {"tea", "milk", "rice", "salt"}
+        assert {next(lines).split()[-1] for _ in range(5)} == {"tea", "milk", "rice", "salt", "oil"}
     assert call("GET", "/topics/orders/queues/packers")["lag"] == 0
 
-    record = {
-        "topic": "orders",
-        "partition": 0,
-        "offset": 0,
-        "timestamp": 0,
-        "value": b64encode(b'{"item":"tea"}').decode(),
-    }
-    billed, answer = output(command(language, "billing", {"records": {"orders-0": [record]}})).splitlines()
+    tombstone = {"topic": "orders", "partition": 0, "offset": 0, "timestamp": 0}
+    record = {**tombstone, "offset": 1, "value": b64encode(b'{"item":"tea"}').decode()}
+    billed, answer = output(command(language, "billing", {"records": {"orders-0": [tombstone, record]}})).splitlines()
     assert ("tea" in billed, json.loads(answer)) == (True, {"batchItemFailures": []})
 
     assert re.search("billing.*tea", output(command(language, "try_billing")))
@@ -324,6 +322,7 @@ def run_pipeline(root):
     by_key = sorted(billed, key=lambda n: n % 7)
     assert by_key == sorted(range(count), key=lambda n: n % 7), f"lost, doubled or out of order, with CASES_SEED={seed}"
     run_pipeline_after_a_loss(root, count)
+    run_pipeline_after_an_erasure()
     call("DELETE", "/topics/orders")
     print(f"libraries: the pipeline has written each of {count} invoices once, with {KILLS} kills")
 
@@ -352,6 +351,20 @@ def run_pipeline_after_a_loss(root, count):
         call("POST", "/topics/orders/records", {**order, "partition_id": 0})
         with running(command("python", name)):
             wait_until(lambda total=total: call("GET", "/topics/invoices/partitions/0")["high_watermark"] == total)
+
+
+def run_pipeline_after_an_erasure():
+    """The tombstone stops the pipeline. After the repair, it bills the next order, and no earlier one."""
+    call("POST", "/topics/invoices/keys:erase", {"partition_id": 0, "key": {"type": "JSON", "data": 3}})
+    assert "KeyError: 'cursor'" in at_once([command("python", "pipeline")])[0][0]
+    output(command("python", "repair_pipeline"))
+    end = call("GET", "/topics/invoices/partitions/0")["high_watermark"]
+    call("POST", "/topics/orders/records", {"partition_id": 0, "value": {"type": "JSON", "data": -2}})
+    with running(command("python", "pipeline")):
+        wait_until(lambda: call("GET", "/topics/invoices/partitions/0")["high_watermark"] > end)
+    assert [json.loads(each["value"]["data"]) for each in stored_in("invoices") if each["offset"] >= end] == [
+        {"for": -2}
+    ]
 
 
 def run_copy(root):
