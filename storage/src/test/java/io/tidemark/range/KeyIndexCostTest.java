@@ -25,7 +25,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts reads by key, for docs/key-index.md. The key {@code wanted} has 20 records, spread over partition 0. */
+/**
+ * Counts reads by key, for docs/reference/reading.md. The key {@code wanted} has 20 records, spread over partition 0.
+ */
 @Exhaustive
 @Isolated // other tests can take the memory for reading ahead
 final class KeyIndexCostTest {
