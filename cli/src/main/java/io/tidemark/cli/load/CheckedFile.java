@@ -5,6 +5,7 @@ import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.schemas.record.RecordPart;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -45,10 +46,11 @@ record CheckedFile(
 
     /** Returns the file with hashes that only its path and its time of change give. Each pipe gets new ones. */
     CheckedFile asSnapshot() {
-        return withSalt(
-                source.isPipe()
-                        ? UUID.randomUUID().toString()
-                        : SourceFile.pathHash(source.path()) + source.modified());
+        return source.isPipe() ? withSalt(UUID.randomUUID().toString()) : asSnapshotOf(source.modified());
+    }
+
+    CheckedFile asSnapshotOf(Instant modified) {
+        return withSalt(SourceFile.pathHash(source.path()) + modified);
     }
 
     /** Returns the file with the hashes by which the notes know it. */

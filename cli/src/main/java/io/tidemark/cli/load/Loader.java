@@ -27,6 +27,7 @@ final class Loader {
     private final LoadNotes notes;
     private final LoadHistory history;
     private final boolean again;
+    private final boolean hasNewRows;
     private final Partitioning partitioning;
     private final DeletedRecords deleted;
     private final Pace pace;
@@ -75,6 +76,7 @@ final class Loader {
         this.notes = new LoadNotes(api, topic);
         this.history = notes.history();
         this.again = again;
+        this.hasNewRows = equalRows.equals(Optional.of(EqualRows.NEW));
         this.partitioning = partitioning;
         this.deleted = new DeletedRecords(api, topic);
         this.pace = pace;
@@ -94,6 +96,9 @@ final class Loader {
         }
         Comparison comparison = Comparison.of(file, history);
         comparison.loaded().map(Part::producer).ifPresent(partitioning::requireSameAs);
+        if (!again && !hasNewRows && !file.hashes().first().hasOwnTime()) {
+            requireNoRowsOfSnapshot(file, comparison);
+        }
         if (!again && comparison.repeatsNamesake() && !isOlderCopy(file, comparison)) {
             String cause = comparison.isNamesakeOfOlderRelease()
                     ? " by an older release. That file had other content or options, or that release has misread its"
@@ -108,6 +113,21 @@ final class Loader {
         }
         requireKept(comparison.newRecords());
         return Optional.of(comparison);
+    }
+
+    /** A snapshot has hashes of its own, so a comparison misses it, and goes on from an earlier file. */
+    private void requireNoRowsOfSnapshot(CheckedFile file, Comparison comparison) {
+        long repeated = history.lastLoad(file.source().path())
+                        .filter(last -> last.part().filter(history::lacksOrigin).isPresent())
+                        .flatMap(LoadHistory.LastLoad::modified)
+                        .map(modified -> Comparison.loadedRecords(file.asSnapshotOf(modified), history))
+                        .orElse(0L)
+                - comparison.loaded().map(part -> part.to().records()).orElse(0L);
+        if (repeated > 0) {
+            throw new CommandFailure("This file was last loaded as a snapshot, which cannot be continued: "
+                    + Report.count(repeated) + " would be written twice. Nothing was written of it. For"
+                    + " another snapshot, give --equal-rows new. To accept these rows, add --again once.");
+        }
     }
 
     private static String adviceForExport(CheckedFile file) {

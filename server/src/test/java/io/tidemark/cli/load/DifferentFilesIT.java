@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,40 @@ class DifferentFilesIT {
         }
 
         assertThat(rig.values()).hasSize(2 + 3 + 2 + 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stock.csv, --equal-rows=loaded, false",
+        "stock.csv, --equal-rows=loaded, true",
+        "stock.csv, --follow, true",
+        "stock.log, --key=item, true"
+    })
+    void snapshotIsNotContinuedAsAnEarlierFileThatItBeginsWith(String name, String option, boolean grows) {
+        rig.overwrite(name, TWO_ROWS);
+        rig.load(name, NOW, "--format=csv", "--key=item", NEW);
+        rig.overwrite(name, THREE_ROWS);
+        rig.load(name, NOW, "--format=csv", "--key=item", NEW);
+        if (grows) {
+            rig.overwrite(name, THREE_ROWS + "d,4\n");
+        }
+        String[] arguments = Stream.of(name, NOW, "--format=csv", "--key=item", option)
+                .filter(argument -> !argument.equals("--follow"))
+                .distinct()
+                .toArray(String[]::new);
+
+        CommandResult refused =
+                option.equals("--follow") ? rig.follow(pause -> pause < 3, arguments) : rig.load(arguments);
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains("as a snapshot", "1 record would", "--equal-rows new", "--again");
+        assertThat(rig.values()).hasSize(2 + 3);
+
+        rig.load(name, NOW, "--format=csv", "--key=item", "--equal-rows=loaded", "--again");
+        rig.append(name, "e,5\n");
+        assertThat(rig.load(name, NOW, "--format=csv", "--key=item", "--equal-rows=loaded")
+                        .out())
+                .contains("Wrote 1 record");
     }
 
     @Test
