@@ -1118,7 +1118,8 @@ paths:
       summary: Create a subscription, or change its settings
       description: |
         The function gets the records of the topic, as the event of Lambda's own Kafka trigger. The same request again
-        changes nothing. `start` is only for a new subscription; use `:seek` to move an existing one.
+        changes nothing. A setting that the request leaves out, such as `filters`, gets its default.
+        `start` is only for a new subscription; use `:seek` to move an existing one.
       requestBody:
         required: true
         content:

@@ -9,6 +9,7 @@ import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.log.EndOfRecordsFinder;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionFetcher;
@@ -33,6 +34,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -198,11 +200,15 @@ public final class SubscriptionService {
         long next = Math.max(cursor.next(), snapshot.logStartOffset());
         long end = cursor.end(head);
         long lag = next < end ? Math.max(0, EndOfRecordsFinder.find(partition, snapshot, end) - next) : 0;
-        Optional<Duration> behind = lag > 0
-                ? SubscriptionDeliveryStarter.lag(
-                        cursor, snapshot, environment.clock().instant())
-                : Optional.empty();
-        return new SubscriptionStatus.Progress(partition.partition(), cursor, lag, behind);
+        Instant now = environment.clock().instant();
+        Optional<Duration> behind = lag > 0 ? SubscriptionDeliveryStarter.lag(cursor, snapshot, now) : Optional.empty();
+        // Deleted offsets count as skipped before a delivery has stored that, unless a running call can have them.
+        boolean isRunning =
+                cursor.lease().filter(held -> held.end().isAfter(now)).isPresent();
+        long deleted = cursor.next() < end && !isRunning ? next - cursor.next() : 0;
+        Totals totals =
+                new Totals(cursor.totals().skipped() + deleted, cursor.totals().deadLetters());
+        return new SubscriptionStatus.Progress(partition.partition(), cursor.with(totals), lag, behind);
     }
 
     /**

@@ -473,6 +473,10 @@ final class PartitionDeliveryWorkerTest {
         value(env.process.subscriptions().pause(TOPIC, NAME));
         env.append(0, "a", "b", "c");
         env.log.deleteBefore(TopicEnvironment.partition(0), 2);
+
+        assertThat(env.progress(0).lag()).isOne();
+        assertThat(env.progress(0).cursor().totals().skipped()).isEqualTo(2);
+
         value(env.process.subscriptions().resume(TOPIC, NAME));
         env.deliver();
 
