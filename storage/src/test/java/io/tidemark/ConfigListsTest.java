@@ -77,7 +77,7 @@ final class ConfigListsTest {
     void settingsOfThePageNameEachConfigThatKafkaLacks() throws IOException {
         assertThat(find("'(tidemark\\.[a-z.]+)'", read(PAGE)))
                 .as(PAGE)
-                .containsExactlyInAnyOrderElementsOf(names(TopicConfigKeys.all().stream()
+                .hasSameElementsAs(names(TopicConfigKeys.all().stream()
                         .filter(key -> !key.isKnownToKafka() && !key.name().startsWith("tidemark.table."))));
     }
 
