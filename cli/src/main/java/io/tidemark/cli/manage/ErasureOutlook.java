@@ -64,6 +64,8 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs, 
                         TopicLeftovers.deadLetters(topic, api, advice),
                         TopicLeftovers.lettersOfQueues(topic, api, advice),
                         List.of(
+                                "Dead letters of deleted queues and subscriptions stay too. Look for the topics dlq.GROUP and "
+                                        + topic + ".NAME.dead.",
                                 "Copies stay in your own backups and replicas. On AWS, the backup of DynamoDB keeps them 35 days longer,"
                                         + " and a bucket with versions for bucket_noncurrent_days."))
                 .flatMap(List::stream)

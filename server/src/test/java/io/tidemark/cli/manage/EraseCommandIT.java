@@ -291,6 +291,16 @@ final class EraseCommandIT {
     }
 
     @Test
+    void deadLettersOfADeletedQueueAreNotPassedOverInSilence() {
+        create("max.compaction.lag.ms=1d");
+        run("", "write TOPIC v -k k");
+        run("", "queues create TOPIC sorters");
+        run("", "queues delete TOPIC sorters");
+
+        assertThat(run("", "erase TOPIC -k k -y").err()).contains("deleted queues", "dlq.GROUP", topic + ".NAME.dead");
+    }
+
+    @Test
     void subscriptionWhoseFiltersCanMissTheTombstoneIsNamedBeforeTheQuestion() {
         create("max.compaction.lag.ms=1d");
         run("", "write TOPIC v -k k");
