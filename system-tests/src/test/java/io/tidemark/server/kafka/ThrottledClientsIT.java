@@ -18,10 +18,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -120,6 +122,15 @@ final class ThrottledClientsIT {
                     .map(client -> new NewTopic(client, PARTITIONS, (short) 1))
                     .toList();
             admin.createTopics(topics).all().get();
+            // A broker that refuses a producer's first batch, and takes the second, never takes the first
+            // (KAFKA-15591).
+            // This call is repeated until the broker leads each partition.
+            admin.listOffsets(CLIENTS.stream()
+                            .flatMap(client ->
+                                    IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(client, i)))
+                            .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest())))
+                    .all()
+                    .get();
         }
         return side;
     }
@@ -143,12 +154,14 @@ final class ThrottledClientsIT {
         return consumeWithKcat(side, client);
     }
 
-    private static void produce(Side side, String client) throws Exception {
+    private static void produce(Side side, String client) {
         try (var producer = new KafkaProducer<>(side.java(client), new StringSerializer(), new StringSerializer())) {
             for (Future<?> sent : IntStream.range(0, RECORDS)
                     .mapToObj(i -> producer.send(new ProducerRecord<>(client, value(i))))
                     .toList()) {
-                sent.get();
+                assertThat(sent)
+                        .as("a record of %s for %s", client, side.name())
+                        .succeedsWithin(Duration.ofMinutes(3));
             }
         }
     }
