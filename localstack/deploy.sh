@@ -6,6 +6,7 @@
 # The default ENDPOINT is http://127.0.0.1:4566. The package is functions/target/function.zip. The last line of the output
 # has the URL of the API. README.md shows how to add subscriptions.
 set -euo pipefail
+[[ ${1:-} != -* ]] || exec sed -n '2,/^set /s/^# \{0,1\}//p' "$0"
 cd "$(dirname "$0")"
 endpoint=${1:-http://127.0.0.1:4566}
 command=${2:-apply}
