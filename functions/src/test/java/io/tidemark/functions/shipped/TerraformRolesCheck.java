@@ -49,8 +49,7 @@ public final class TerraformRolesCheck {
 
     private static final Map<String, String> NOT_CALLED_BY_SERVER = Map.of(
             "kms:Decrypt", "DynamoDB and S3 use the keys with the role of the server",
-            "kms:GenerateDataKey", "S3 uses the key with the role of the server",
-            "s3:ListBucket", "without it, S3 answers 403 instead of 404 for a missing object");
+            "kms:GenerateDataKey", "S3 uses the key with the role of the server");
 
     private final Map<String, String> notCalled;
     private final Set<String> neededExceptions = new HashSet<>();
