@@ -70,7 +70,7 @@ final class BatchRecordsValidator {
         } else if (claimsLogAppendTime) {
             errors.add(index, KafkaError.INVALID_TIMESTAMP, "a producer cannot use the timestamp type LogAppendTime");
         } else if (isOutOfRange(timestampMs)) {
-            errors.add(index, KafkaError.INVALID_TIMESTAMP, outOfRange(timestampMs));
+            errors.add(index, KafkaError.INVALID_TIMESTAMP, errors.isFull() ? "" : outOfRange(timestampMs));
         } else if (changesCodec() && timestampMs < 0 && timestampMs != NO_TIMESTAMP) {
             errors.add(index, KafkaError.INVALID_TIMESTAMP, "timestamp " + timestampMs + " is below -1");
         } else if (!changesCodec() && record.offset() != index) {
@@ -184,9 +184,14 @@ final class BatchRecordsValidator {
             if (kind == KafkaError.INVALID_TIMESTAMP) {
                 error = kind;
             }
-            if (listed.size() < MAX_RECORD_ERRORS) {
+            if (!isFull()) {
                 listed.add(new RecordError(batchIndex, kind, message));
             }
+        }
+
+        /** Returns whether further errors are only counted, so that a costly message need not be built. */
+        boolean isFull() {
+            return listed.size() >= MAX_RECORD_ERRORS;
         }
 
         boolean isEmpty() {

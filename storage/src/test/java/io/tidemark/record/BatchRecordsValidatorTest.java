@@ -111,4 +111,22 @@ class BatchRecordsValidatorTest {
         assertThat(refusal.recordErrors()).hasSize(BatchRecordsValidator.MAX_RECORD_ERRORS);
         assertThat(refusal.message()).startsWith("10001 of 10001 records");
     }
+
+    @Test
+    void recordsThatTheErrorDoesNotListGetNoMessage() {
+        int listed = BatchRecordsValidator.MAX_RECORD_ERRORS;
+        int more = 20_000;
+        allocatedToReject(listed); // loads the classes
+
+        long allocatedForMore = allocatedToReject(listed + more) - allocatedToReject(listed);
+
+        assertThat(allocatedForMore / more).isLessThan(600);
+    }
+
+    private static long allocatedToReject(int records) {
+        Bytes raw = HandmadeBatchBuilder.at(CompressionCodec.ZSTD, new long[records])
+                .build();
+        return ExpandingBatches.allocatedBy(() ->
+                assertThat(lenient().within(1000, 1000).rejects(raw).message()).startsWith(records + " of " + records));
+    }
 }
