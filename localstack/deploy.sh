@@ -51,24 +51,6 @@ with_progress() {
         grep --line-buffered -E '^Plan:|: Still |complete after|complete!'
 }
 
-# The stack of release 0.6.0 had alarms and their topic. LocalStack answers 500 when Terraform reads such an alarm, which it
-# also does to destroy it. So Terraform forgets them, and one request deletes them, also those of an interrupted apply.
-remove_alarms() {
-    local resources alarms=module.tidemark.aws_cloudwatch_metric_alarm number=0 name names=()
-    resources=$(terraform -chdir=stack state list 2>/dev/null) || return 0
-    grep -qx aws_sns_topic.alarms <<<"$resources" || return 0
-    echo "localstack: removing the alarms of release 0.6.0"
-    for name in this subscription_lag; do
-        ! grep -qF "$alarms.${name}[" <<<"$resources" || terraform -chdir=stack state rm "$alarms.$name" >/dev/null
-    done
-    for name in dead-letters {lookup,maintenance,produce}-duration maintenance-has-not-run subscription-lag; do
-        names+=(-d "AlarmNames.member.$((++number))=tidemark-$name")
-    done
-    curl -fsS -o /dev/null --max-time 30 "$endpoint" -d 'Action=DeleteAlarms&Version=2010-08-01' "${names[@]}" \
-        -H 'Authorization: AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/monitoring/aws4_request, SignedHeaders=host, Signature=0' ||
-        echo "localstack: the alarms stay until LocalStack restarts; they do no harm"
-}
-
 case $command in
     apply)
         [ -f ../functions/target/function.zip ] ||
@@ -82,7 +64,6 @@ wait_for_endpoint
 echo "localstack: preparing Terraform; the first time, it may download the AWS provider"
 # The lock file of an earlier run can name a provider that stack/versions.tf does not allow.
 terraform -chdir=stack "${init[@]}" -upgrade >/dev/null
-remove_alarms
 
 if [ "$command" = destroy ]; then
     echo "localstack: destroying the deployment"
@@ -91,7 +72,7 @@ if [ "$command" = destroy ]; then
 fi
 
 echo "localstack: deploying, which takes a few minutes; the first time, LocalStack downloads the image for Java"
-targets=(-target=aws_sns_topic.alarms) # Only a target is destroyed when it has left the stack.
+targets=()
 while read -r target; do targets+=("$target"); done < <(without_http_api)
 with_progress apply "${targets[@]}"
 url=$(terraform -chdir=stack output -raw api_url)

@@ -6,15 +6,8 @@ EVENTS is the output of terraform test -json -verbose, with one plan.
 """
 
 import json
-import re
 import sys
 from pathlib import Path
-
-# docs/reference/upgrade-notes.md names these resources under "Programs for 0.1.0".
-DROPPED = re.compile(
-    r"aws_cloudwatch_dashboard\.this\[0\]|aws_cloudwatch_metric_alarm\."
-    r'(function\[.*|table_errors|table_throttles|duration\["(admin|fetch|transactions)"\])'
-)
 
 
 def main(release: str, events_file: str) -> None:
@@ -23,9 +16,9 @@ def main(release: str, events_file: str) -> None:
     actions = {change["address"]: change["change"]["actions"] for change in plan["resource_changes"]}
     if "create" in actions["aws_dynamodb_table.log"]:
         sys.exit(f"infra: the plan does not start from the state of {release}")
-    destroyed = [name for name, does in actions.items() if does == ["delete"] and not DROPPED.fullmatch(name)]
+    destroyed = [name for name, does in actions.items() if does == ["delete"]]
     if destroyed:
-        sys.exit(f"infra: the upgrade from {release} destroys {', '.join(destroyed)}. Add moved blocks to upgrades.tf.")
+        sys.exit(f"infra: the upgrade from {release} destroys {', '.join(destroyed)}. Add moved blocks to the module.")
     print(f"infra: the upgrade from {release} keeps its resources")
 
 

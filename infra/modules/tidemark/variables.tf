@@ -813,7 +813,7 @@ variable "queue_lag_alarms" {
 }
 
 variable "alarm_thresholds" {
-  description = "Thresholds of the alarms: 99th percentile of the duration in ms, API errors in five minutes, minutes without maintenance, and minutes that a subscription is behind. The keys without a default have no effect, and give a warning."
+  description = "Thresholds of the alarms: 99th percentile of the duration in ms, API errors in five minutes, minutes without maintenance, and minutes that a subscription is behind."
   type = object({
     produce_p99_ms              = optional(number, 3000)
     lookup_p99_ms               = optional(number, 3000)
@@ -821,18 +821,11 @@ variable "alarm_thresholds" {
     api_server_errors           = optional(number, 5)
     maintenance_missing_minutes = optional(number, 30)
     subscription_lag_minutes    = optional(number, 15)
-    fetch_p99_ms                = optional(number)
-    admin_p99_ms                = optional(number)
-    transactions_p99_ms         = optional(number)
-    errors                      = optional(number)
-    throttles                   = optional(number)
-    maintenance_throttles       = optional(number)
-    table_throttles             = optional(number)
   })
   default = {}
 
   validation {
-    condition     = alltrue([for key, value in var.alarm_thresholds : value > 0 if !contains(local.thresholds_without_alarm, key)])
+    condition     = alltrue([for value in values(var.alarm_thresholds) : value > 0])
     error_message = "alarm_thresholds must all be above 0."
   }
 
@@ -843,7 +836,7 @@ variable "alarm_thresholds" {
       for key, ms in var.alarm_thresholds : ms < (key == "maintenance_p99_ms"
         ? 0.8 * min(840000, 900000 - try(tonumber(var.environment["TIDEMARK_MAINTENANCE_MARGIN_MS"]), 15000))
       : 25000)
-      if endswith(key, "_p99_ms") && !contains(local.thresholds_without_alarm, key)
+      if endswith(key, "_p99_ms")
     ])
     error_message = "alarm_thresholds: thresholds in ms must be below 25000, the timeout of the functions. For maintenance the limit is 672000, or less if TIDEMARK_MAINTENANCE_MARGIN_MS is above 60000. At that time a run with a backlog ends, so a higher threshold would never be reached."
   }

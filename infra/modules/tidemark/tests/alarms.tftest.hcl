@@ -152,29 +152,6 @@ run "dashboard_shows_every_function" {
   }
 }
 
-run "thresholds_without_an_alarm_give_a_warning" {
-  command = plan
-
-  variables {
-    alarm_thresholds = {
-      fetch_p99_ms          = 30000
-      admin_p99_ms          = 1
-      transactions_p99_ms   = 1
-      errors                = 0
-      throttles             = 1
-      maintenance_throttles = 1
-      table_throttles       = 1
-    }
-  }
-
-  expect_failures = [check.alarm_thresholds]
-
-  assert {
-    condition     = length(local.ignored_thresholds) == 7 && length(aws_cloudwatch_metric_alarm.this) + length(aws_cloudwatch_metric_alarm.api) == 6
-    error_message = "The warning must name all seven keys, and must not stop the plan."
-  }
-}
-
 run "queue_has_an_alarm_on_its_lag" {
   command = plan
 
