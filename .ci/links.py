@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Fails if one of the given files links to a file or a heading that does not exist.
 
-In other files than Markdown, a link is the path of a page below docs/, as in a message or a comment.
+In other files than Markdown, a link is the path of a page below docs/, as in a message, a --help or a comment.
+.ci/lint gives this script every file of the repository, so each link that today's sources print is checked.
 """
 
 import re

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Applies the module of a release with a mock of AWS, and plans the upgrade to this module. Fails if the plan destroys a
-# resource, other than the alarms and the dashboard that docs/reference/upgrade-notes.md names. Needs the git history.
+# resource. Needs the git history.
 #
 #   infra/check-upgrade.sh [VERSION...]
 #

@@ -56,9 +56,8 @@ final class ManualTest {
         String index = Files.readString(DOCS.resolve("README.md"));
         List<Path> guides;
         try (Stream<Path> files = Files.list(DOCS)) {
-            // The last two only link to the reference, for the messages of earlier releases.
             guides = files.filter(file -> file.toString().endsWith(".md"))
-                    .filter(file -> !file.getFileName().toString().matches("(README|limits|group-configs)\\.md"))
+                    .filter(file -> !file.endsWith("README.md"))
                     .toList();
         }
 
