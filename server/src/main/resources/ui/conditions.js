@@ -99,12 +99,8 @@ export const warning = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_
   && `In the condition for ${nameOf(path)}, the value is ${value}. Write "and" between conditions, one of = != < <= > >= in each, `
   + 'and only double quotes around a value.';
 
-/**
- * Returns the parameters `key` and `filters` of a range.
- *
- * @param compares false for the API of release 0.6.0, which has only the operators of Lambda
- */
-export function parameters(conditions, compares, ignoresCase) {
+/** Returns the parameters `key` and `filters` of a range. */
+export function parameters(conditions, ignoresCase) {
   const key = conditions.find(isKey);
   const alternatives = [[]];
   for (const condition of conditions.filter((each) => each !== key)) {
@@ -115,7 +111,7 @@ export function parameters(conditions, compares, ignoresCase) {
   }
   // The patterns are built as text, so that a number keeps its digits. Each has the one before it as its only alternative.
   const patterns = alternatives.map((all) => all
-    .flatMap((condition) => (compares ? allowedAmong(condition, all) : allowedByLambda(condition))
+    .flatMap((condition) => allowedAmong(condition, all)
       .map((list) => field(condition.path, `[${list.map((entry) => allowedEntry(entry, ignoresCase)).join(',')}]`)))
     .reduce((rest, next) => `{${next}${rest ? `,"$or":[${rest}]` : ''}}`, undefined));
   const pattern = patterns.length > 1 ? `{"$or":[${patterns.join(',')}]}` : patterns[0];
@@ -162,21 +158,6 @@ function allowedAmong(condition, all) {
   return opposite.filter(() => operator.startsWith('>'))
     .map((upper) => [`{"compare":["${operator}",${operand(value)},"${upper.operator}",${operand(upper.value)}]}`]);
 }
-
-/** Returns lists that must all be met. */
-function allowedByLambda({ operator, value }) {
-  if (operator === '=') {
-    return [meanings(value)];
-  }
-  return operator === '!=' ? meanings(value).map(anythingBut) : [[numeric(operator, operand(value))]];
-}
-
-const numeric = (operator, bound) => `{"numeric":["${operator}",${bound}]}`;
-
-/** The operator of the filters takes only a text or a number. For true, false and null, this lists all the rest. */
-const anythingBut = (json) => (LITERALS.includes(json)
-  ? [...LITERALS.filter((other) => other !== json), '{"prefix":""}', numeric('<', 0), numeric('>=', 0)]
-  : [`{"anything-but":${json}}`]);
 
 /** A name leads into the value, unless it begins with another part of the record. */
 export const pathOf = (name) => (/^(key|value)$|^(key|value|headers)\../s.test(name) ? name : `value.${name}`);

@@ -6,13 +6,14 @@
 import { curlGet, get, patiently, post, topicPath, withQuery } from './api.js';
 import { Remainder } from './remainder.js';
 
-export const AS_TEXT = { key_format: 'string', value_format: 'string' };
+/** The table also shows the records of open transactions, and marks those of aborted ones. */
+export const AS_SHOWN = { isolation_level: 'read_uncommitted', key_format: 'string', value_format: 'string' };
 
 /** A source goes along the offsets. That is the order of the times only if the records were written in it. */
 const FORWARD = { sign: 1, sorted: 'oldest first', inOne: 'as written', inSeveral: 'as written in each partition' };
 const BACKWARD = { sign: -1, sorted: 'newest first', inOne: 'last written first', inSeveral: 'last written in each partition first' };
 
-const readRange = (topic, query, signal) => post(`${topicPath(topic)}/records:read`, { ...query, ...AS_TEXT }, signal);
+const readRange = (topic, query, signal) => post(`${topicPath(topic)}/records:read`, { ...AS_SHOWN, ...query }, signal);
 
 /**
  * Yields the pages of a range. A page can be empty before the end.
@@ -52,7 +53,7 @@ export function range(topic, query, pageSize, signal, { waiting, estimated }) {
       }
       return { records: page.data, isLast: !page.next_page_token, uncompared: page.uncompared };
     },
-    command: () => curlGet([withQuery(`${topicPath(topic)}/records`, { ...query, limit: pageSize, ...AS_TEXT })]),
+    command: () => curlGet([withQuery(`${topicPath(topic)}/records`, { ...query, limit: pageSize, ...AS_SHOWN })]),
   };
 }
 
@@ -77,7 +78,7 @@ export function fromOffset(topic, partition, offset, pageSize, signal) {
 }
 
 const partitionPath = (topic, partition, query) =>
-  withQuery(`${topicPath(topic)}/partitions/${partition}/records`, { ...query, ...AS_TEXT });
+  withQuery(`${topicPath(topic)}/partitions/${partition}/records`, { ...AS_SHOWN, ...query });
 
 async function* pagesBetween(topic, partition, start, end, query, signal) {
   for (let offset = start; offset < end;) {

@@ -7,7 +7,7 @@ import { focusOn } from './focus.js';
 import { count, iso } from './format.js';
 import { hintsFor } from './hints.js';
 import { follow } from './live.js';
-import { AS_TEXT, fromOffset, range } from './reader.js';
+import { AS_SHOWN, fromOffset, range } from './reader.js';
 import { leftTo } from './remainder.js';
 import { recordRow } from './row.js';
 import { addUncompared, isSearch, notCompared, SearchBox } from './search.js';
@@ -180,7 +180,7 @@ export class RecordTable {
     try {
       await read();
     } catch (error) {
-      if (!signal.aborted && !this.search.fallsBack(error)) {
+      if (!signal.aborted) {
         this.status.textContent = error.message;
         // Only a range keeps its place after an error.
         this.more.hidden = !(error.isTemporary && this.source?.remainder);
@@ -359,12 +359,12 @@ export class RecordTable {
     const signal = this.#begin(true);
     this.#clear();
     this.status.textContent = 'Connecting…';
-    const query = { ...this.#query(), from: undefined, to: undefined, page_token: 'latest', ...AS_TEXT };
+    const query = { ...this.#query(), from: undefined, to: undefined, page_token: 'latest', ...AS_SHOWN };
     this.#showHints(query, undefined, signal);
     this.command = follow(this.topic, query, MAX_LIVE_ROWS, signal, {
       arrived: (records, uncompared) => this.#arrived(records, uncompared),
       interrupted: () => (this.status.textContent = 'The connection is lost. Connecting again…'),
-      ended: (reason) => this.search.fallsBack(new Error(reason)) || this.#stopFollowing(reason),
+      ended: (reason) => this.#stopFollowing(reason),
     });
   }
 

@@ -2,7 +2,7 @@
 
 import { size } from './format.js';
 
-/** The estimate costs one request. An API before release 0.10.0 gives none. */
+/** The estimate costs one request. */
 export class Remainder {
   #searched = 0;
   #total = 0;

@@ -7,12 +7,9 @@ const TYPING_PAUSE_MS = 250;
 const NEEDS_CASE = 'Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.';
 const ONLY_POINT = 'In a condition, a point is always the decimal mark. Write thousands without it.';
 const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5' };
-const OLD_API = '. The API is of an older release, so this can miss records: it compares no text as a number or a time, '
-  + 'and does not see the zeros of Protobuf.';
 
 /** The search box of the records, with its switches. A line below it says what it has taken as conditions. */
 export class SearchBox {
-  #compares = true;
   #examples = {};
   #hasHint = false;
   #open = new AbortController();
@@ -41,7 +38,7 @@ export class SearchBox {
   /** Returns the search as parameters of a range. Without a search, all are undefined. */
   query() {
     const { conditions, search } = this.read();
-    const { key, filters } = parameters(conditions, this.#compares, this.ignoreCase.control.checked);
+    const { key, filters } = parameters(conditions, this.ignoreCase.control.checked);
     return {
       key, filters, search, ignore_case: (search && this.ignoreCase.control.checked) || undefined, decimal_mark: (filters && this.mark.value) || undefined,
     };
@@ -88,16 +85,6 @@ export class SearchBox {
     const mayHelp = example?.expected === 'number' || (this.#hasHint && this.read().conditions.some(({ value }) => isNumber(value)));
     this.mark.parentElement.hidden = !mayHelp && !this.query().decimal_mark && document.activeElement !== this.mark;
     this.uncompared.hidden = !example && this.mark.parentElement.hidden;
-  }
-
-  /** Goes on without the operator `compare` if this error says that the API lacks it. Returns whether it does. */
-  fallsBack(error) {
-    if (!this.#compares || !error.message.includes('Unrecognized match type compare')) {
-      return false;
-    }
-    this.#compares = false;
-    this.#change();
-    return true;
   }
 
   /** Returns what the user has entered, as parameters for the address of the page. */
@@ -153,7 +140,6 @@ export class SearchBox {
     redraw(this.reading, ['Records with ',
       conditions.map(({ text, beginsAlternative }, i) => [i > 0 && (beginsAlternative ? ', or with ' : ' and '), h('code', {}, text)]),
       search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
-      !this.#compares && OLD_API,
       warnings.map((text) => text && h('div', {}, text)),
       this.mark.value === 'comma' && conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && h('div', {}, ONLY_POINT),
       this.offer]);

@@ -14,17 +14,11 @@ const KEY_INDEX = 'tidemark.key.index';
 const PROTECTION = 'tidemark.delete.protection';
 
 /** The API lists Tidemark's own configs only if they are set. Those of a table have their own tab. */
-const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate'];
+const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate', KEY_INDEX, PROTECTION];
 
-/** @param isIndexed whether the partitions have a key index, which can also come from a server's defaults */
-export async function loadConfigs(topic, isIndexed) {
+export async function loadConfigs(topic) {
   const path = `${topicPath(topic)}/configs`;
   const [{ data: listed }, ...own] = await Promise.all([get(path), ...OWN.map((name) => get(`${path}/${name}`))]);
-  // The API of an earlier release would refuse a request for these configs.
-  for (const name of [KEY_INDEX, PROTECTION].filter((each) => !listed.some((config) => config.name === each))) {
-    own.push(name === KEY_INDEX && isIndexed ? await get(`${path}/${name}`)
-      : { name, value: 'false', is_default: true, has_effect: true, synonyms: [] });
-  }
   return [...listed.filter((config) => !OWN.includes(config.name)), ...own];
 }
 

@@ -48,7 +48,9 @@ function edges(to, edgeAt) {
 
 export const maxBars = (width) => Math.max(24, Math.min(75, Math.floor(width / 11)));
 
-const histogram = (topic, query, signal) => get(withQuery(`${topicPath(topic)}/histogram`, query), signal);
+/** Counts the records that the table shows, so also those of open and aborted transactions. */
+const histogram = (topic, query, signal) =>
+  get(withQuery(`${topicPath(topic)}/histogram`, { ...query, isolation_level: 'read_uncommitted' }), signal);
 
 /** The numbers of records from each time to the next. Each step counts further, and narrows their bounds. */
 export class Count {
@@ -92,11 +94,11 @@ export class Count {
         return;
       }
     } catch (error) {
-      if (!by || !/^The query parameter "?(by|zone)\b/.test(error.message)) {
+      if (!by || !/^The query parameter "?zone\b/.test(error.message)) {
         throw error;
       }
     }
-    // The API is of a release without units, or does not know the zone as the browser does.
+    // The API does not know the zone as the browser does.
     this.runs = equalRuns(this.times);
     await this.#ask(signal);
   }

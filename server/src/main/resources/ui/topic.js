@@ -19,7 +19,7 @@ export async function showTopic(main, isCurrent, topic, query) {
   const [{ data: partitions }, { authorized_operations: allowed }] = await Promise.all(
     [get(`${topicPath(topic)}/partitions`), get(`${topicPath(topic)}?include_authorized_operations=true`)]);
   const mayRead = allowed.includes('READ');
-  const readConfigs = async () => (allowed.includes('DESCRIBE_CONFIGS') ? loadConfigs(topic, 'key_index' in partitions[0]) : undefined);
+  const readConfigs = async () => (allowed.includes('DESCRIBE_CONFIGS') ? loadConfigs(topic) : undefined);
   let configs = await readConfigs();
   if (!isCurrent()) {
     return undefined;

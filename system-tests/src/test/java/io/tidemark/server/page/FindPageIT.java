@@ -230,7 +230,7 @@ class FindPageIT extends PageWithLogins {
         seesBars("2017: 1 record; 2022: 3 records");
         assertThat(user.texts(".axis span")).containsExactly("2017", "2018", "2019", "2020", "2021", "2022");
 
-        // An API of an earlier release has no units. An unknown zone is refused in the same way.
+        // The API may not know the zone of the browser.
         browser.run(
                 "(send => { window.fetch = (url, options) => send(url.replace('zone=', 'zone=x'), options); })(window.fetch)");
         zoomTo("2022", "2022-11");

@@ -81,23 +81,6 @@ class PageWithoutServerIT extends PageWithLogins {
         }
     }
 
-    @Test
-    @Nightly
-    void searchOnAnOlderApiFallsBackWithAWarning() throws IOException {
-        run("write", "older", "{\"sum\":20}");
-        run("write", "older", "{\"sum\":\"30\"}");
-        try (UnreliableProxy old = new UnreliableProxy(gateway.url(), request -> Fate.FORWARD)) {
-            old.refuse(400, "Unrecognized match type compare", request -> request.contains("compare"));
-
-            openThrough(old, "#/topics/older?search=sum%3E10");
-
-            user.sees(".conditions", "The API is of an older release");
-            user.sees("#panel-0", "1 matching record");
-            user.sees(".timeline", "1 matching record");
-            user.looksAt("older-api");
-        }
-    }
-
     private void openThrough(UnreliableProxy api, String view) {
         String ready = CommandResult.of("page", "--url=" + api.url()).out();
         browser.open(URI.create(ready.replace("The page is ready at ", "").strip() + view), 1366, 860);
