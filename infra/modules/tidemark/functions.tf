@@ -178,7 +178,7 @@ locals {
     } : {},
     # Without the first option, a snapshot holds the addresses that Java has looked up, and they may be weeks old at a
     # restore. The package cannot set it: Java reads it at the first lookup, which Quarkus makes before our code runs.
-    # The second prevents a full collection after the warm-up, which would slow down the first request (decision 119).
+    # The second prevents a full collection after the warm-up, which would slow down the first request.
     var.snap_start ? {
       JAVA_TOOL_OPTIONS = trimspace("-Dsun.net.inetaddr.ttl=0 -XX:+DisableExplicitGC ${lookup(var.environment, "JAVA_TOOL_OPTIONS", "")}")
     } : {},

@@ -51,7 +51,7 @@ final class ManualTest {
     }
 
     @Test
-    void guideIsInTheIndexAndNamesNoDecisionOrEarlierRelease() throws IOException {
+    void guideIsInTheIndexAndNamesNoEarlierRelease() throws IOException {
         List<String> releases = find("(?m)^(\\d\\S*) ", RepositoryFiles.ROOT.resolve(".ci/releases.txt"));
         String index = Files.readString(DOCS.resolve("README.md"));
         List<Path> guides;
@@ -63,7 +63,6 @@ final class ManualTest {
 
         assertThat(guides).hasSizeGreaterThan(30).allSatisfy(guide -> {
             assertThat(index).contains("](" + guide.getFileName() + ")");
-            assertThat(find("(decisions/\\S*)", guide)).isEmpty();
             if (!guide.endsWith("upgrading.md")) {
                 assertThat(find("(?<![\\d.])(\\d+\\.\\d+\\.\\d+)", guide)).doesNotContainAnyElementsOf(releases);
             }

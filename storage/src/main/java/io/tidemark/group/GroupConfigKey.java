@@ -12,7 +12,7 @@ import java.util.Optional;
  * The configs of a group, with Kafka's names and defaults.
  *
  * <p>In Kafka, settings of the broker limit most values. Here the limits are fixed, and include all that a broker allows
- * by default (decision 064).
+ * by default.
  */
 public enum GroupConfigKey {
     CONSUMER_ASSIGNMENT_INTERVAL("consumer.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),

@@ -38,7 +38,8 @@ import java.util.function.IntFunction;
  * are appended one after the other. Thread-safe.
  *
  * <p>In an idempotent request, nothing is appended to a partition if one of its records is invalid. The client can then
- * correct that record and safely resend the whole request. Its records are never split; see decision 080.
+ * correct that record and safely resend the whole request. Its records are never split; see
+ * docs/internals/append.md#why.
  */
 public final class RecordProduceService {
     private final BatchProduceService append;

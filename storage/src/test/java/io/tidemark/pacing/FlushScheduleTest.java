@@ -211,7 +211,7 @@ final class FlushScheduleTest {
         assertNearlyAlwaysHalf(setup -> shareAfterStream(new Callers(JAVA, threads, record -> 30), setup, 1, HOUR_MS));
     }
 
-    /** A client can be found late by chance, and on an old connection it can hide its stall (decision 039). */
+    /** A client can be found late by chance, and on an old connection it can hide its stall. */
     private static void assertNearlyAlwaysHalf(ToDoubleFunction<Setup> shareOfRate) throws InterruptedException {
         assertNearlyAlways(shareOfRate, (setup, share) -> share >= 0.5);
     }

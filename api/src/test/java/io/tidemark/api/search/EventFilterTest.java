@@ -242,7 +242,7 @@ final class EventFilterTest {
 
     /** Returns for some random values whether they match. */
     private static List<Boolean> compareWithEventRuler(String pattern, Random random) {
-        // In an array of objects, "exists: false" differs on purpose (decision 059).
+        // In an array of objects, "exists: false" differs on purpose.
         boolean objectsInArrays = !pattern.contains(ABSENT);
         RecordFilter filter = filter(pattern);
         Machine ruler = Machine.builder().build();
