@@ -14,7 +14,7 @@
 FROM eclipse-temurin:25-jdk AS build
 WORKDIR /source
 COPY . .
-RUN ./mvnw -B package -DskipTests -pl server -am \
+RUN ./mvnw -B package -DskipTests -pl cli -am \
     && mkdir /tidemark \
     && tar -xzf server/target/tidemark-*.tar.gz --strip-components=1 -C /tidemark
 

@@ -22,8 +22,8 @@
     <module>functions</module>
     <module>lake</module>
     <module>clients/java</module>
-    <module>cli</module>
     <module>server</module>
+    <module>cli</module>
     <module>testing</module>
     <module>benchmarks</module>
   </modules>
@@ -38,7 +38,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Tidemark. All modules and scripts take it from here. -->
-    <revision>0.11.0</revision>
+    <revision>0.12.0</revision>
     <!-- Maven prints two lines for each test class only if tests are chosen by name, tag or profile. -->
     <test.classes.hidden>true</test.classes.hidden>
     <!-- Each JVM loads and compiles the same classes again. That pays only for tests that are long, or that often wait. -->
@@ -679,7 +679,7 @@
                 <excludedGroups>io\.tidemark</excludedGroups>
                 <excludedScopes>test,provided</excludedScopes>
                 <failOnMissing>true</failOnMissing>
-                <fileTemplate>${project.basedir}/../server/src/assembly/third-party.ftl</fileTemplate>
+                <fileTemplate>${project.basedir}/../cli/src/assembly/third-party.ftl</fileTemplate>
                 <outputDirectory>${project.build.directory}</outputDirectory>
               </configuration>
             </execution>

@@ -10,7 +10,7 @@
 
   <artifactId>tidemark-cli</artifactId>
   <name>Tidemark commands</name>
-  <description>The commands that are clients of the HTTP API.</description>
+  <description>All commands, and the archive that runs them.</description>
 
   <dependencies>
     <dependency>
@@ -30,12 +30,25 @@
       <artifactId>tidemark-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-storage</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-csv</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk14</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- The AWS SDK loads these for "aws login", SSO, assumed roles and web identity. Functions need none of them. -->
     <dependency>
@@ -59,6 +72,28 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-api</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-server</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-storage</artifactId>
       <type>test-jar</type>
@@ -79,23 +114,78 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+      </plugin>
+      <!-- The archive has no sources to build, so its README lacks the lines about them. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>readme</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <target>
+                <copy file="${project.basedir}/../README.md" overwrite="true" todir="${project.build.directory}/archive"/>
+                <replaceregexp encoding="UTF-8" file="${project.build.directory}/archive/README.md" flags="gs" match="&lt;!-- source only --&gt;.*?&lt;!-- end of source only --&gt;\n" replace=""/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>archive</id>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <descriptors>
+                <descriptor>src/assembly/archive.xml</descriptor>
+              </descriptors>
+              <finalName>tidemark-${project.version}</finalName>
+              <!-- The manual names this folder, and users' Terraform files read the archive from it. -->
+              <outputDirectory>${project.basedir}/../server/target</outputDirectory>
+              <tarLongFileMode>posix</tarLongFileMode>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- sample files, which the tests of the server and the system tests use too -->
-            <id>samples</id>
+            <!-- test classes that the system tests use -->
+            <id>tests</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
             <configuration>
               <includes>
-                <include>io/tidemark/cli/input/Samples*.class</include>
-                <include>io/tidemark/cli/input/*.txt</include>
+                <include>io/tidemark/**</include>
               </includes>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- These tests often wait for servers and clients. -->
+          <forkCount>${test.forks.server}</forkCount>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -27,19 +27,11 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
-      <artifactId>tidemark-cli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tidemark</groupId>
       <artifactId>tidemark-lake</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
@@ -107,9 +99,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
-      <scope>runtime</scope>
-      <!-- A project that starts the server in its tests keeps its own logging. -->
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
@@ -124,12 +114,6 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-api</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.tidemark</groupId>
-      <artifactId>tidemark-cli</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -176,57 +160,11 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>license-maven-plugin</artifactId>
-      </plugin>
-      <!-- The archive has no sources to build, so its README lacks the lines about them. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>readme</id>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <phase>prepare-package</phase>
-            <configuration>
-              <target>
-                <copy file="${project.basedir}/../README.md" overwrite="true" todir="${project.build.directory}/archive"/>
-                <replaceregexp encoding="UTF-8" file="${project.build.directory}/archive/README.md" flags="gs" match="&lt;!-- source only --&gt;.*?&lt;!-- end of source only --&gt;\n" replace=""/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>archive</id>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <descriptors>
-                <descriptor>src/assembly/archive.xml</descriptor>
-              </descriptors>
-              <finalName>tidemark-${project.version}</finalName>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- test classes that the system tests use -->
+            <!-- test classes that the tests of the commands and the system tests use -->
             <id>tests</id>
             <goals>
               <goal>test-jar</goal>

@@ -41,6 +41,11 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-cli</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

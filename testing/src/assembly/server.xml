@@ -22,7 +22,7 @@
   </files>
   <fileSets>
     <fileSet>
-      <directory>../server/src/assembly/licenses</directory>
+      <directory>../cli/src/assembly/licenses</directory>
       <outputDirectory>licenses</outputDirectory>
     </fileSet>
   </fileSets>

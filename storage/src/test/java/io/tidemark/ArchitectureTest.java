@@ -143,7 +143,7 @@ class ArchitectureTest {
         "cli, cli/load, software.amazon.awssdk.services.s3.S3Client",
         "cli, cli/input, io.tidemark.cli.client.ApiClient",
         "server, server, com.amazonaws.services.lambda.runtime.Context",
-        "server, cli, software.amazon.awssdk.services.lambda.LambdaClient",
+        "cli, cli, software.amazon.awssdk.services.lambda.LambdaClient",
         "server, server, picocli.CommandLine",
         "server, server, io.tidemark.cli.Main",
         "benchmarks, benchmarks, io.tidemark.functions.FetchHandler"

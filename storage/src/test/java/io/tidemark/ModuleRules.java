@@ -23,16 +23,17 @@ final class ModuleRules {
     private static final String BEYOND_INPUT = "io.tidemark.cli.client io.tidemark.cli.load io.tidemark.cli.manage"
             + " io.tidemark.cli.records io.tidemark.cli.schemas";
 
-    /** The packages and types that the files below a folder must not use. */
+    /** The packages and types that the files below a folder must not use. The folder is a regular expression. */
     private static final Map<String, List<String>> FORBIDDEN = Map.of(
             "storage/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE),
             "schemas/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
             "api/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon.awssdk"),
             "functions/src/main/", packages(VERTX, COMMAND_LINE, "io.tidemark.server"),
-            "cli/src/main/", packages(LAMBDA, QUARKUS, VERTX, LOG_ITSELF),
+            "cli/src/main/", packages(LAMBDA, QUARKUS),
             "cli/src/main/java/io/tidemark/cli/input/", packages(BEYOND_INPUT),
-            "server/src/main/", packages(LAMBDA, QUARKUS),
-            "server/src/main/java/io/tidemark/server/", packages(COMMAND_LINE),
+            "cli/src/main/java/io/tidemark/cli/(input|client|records|load|manage|schemas|check)/",
+                    packages(VERTX, LOG_ITSELF),
+            "server/src/main/", packages(LAMBDA, QUARKUS, COMMAND_LINE, "io.tidemark.client"),
             "benchmarks/src/main/", packages(LAMBDA, QUARKUS));
 
     /** Only a text in an answer: the server reports a failure under the name that it has on Lambda. */
@@ -45,7 +46,7 @@ final class ModuleRules {
     static List<String> violations(Map<String, String> sources) {
         List<String> violations = new ArrayList<>();
         sources.forEach((path, source) -> FORBIDDEN.forEach((folder, packages) -> {
-            if (path.startsWith(folder)) {
+            if (path.matches(folder + ".*")) {
                 typesIn(source).stream()
                         .filter(type -> packages.stream().anyMatch(name -> (type + ".").startsWith(name + ".")))
                         .forEach(type -> violations.add(path + " uses " + type));

@@ -83,7 +83,7 @@ class MainIT {
     @Exhaustive
     void commandsLoadNoServerAndNoLibraryBeforeTheyRun() throws Exception {
         // This command reads the options of all others.
-        assertThat(loadedClasses(Main.class, "completion"))
+        assertThat(loadedClasses("completion"))
                 .contains(LocalCommand.class.getName() + " ")
                 .doesNotContain(LocalServer.class.getName() + " ", "io.tidemark.Tidemark ")
                 .doesNotContain(
@@ -93,18 +93,18 @@ class MainIT {
     @Test
     @Exhaustive
     void commandDoesNotLoadTheOptionsOfOtherCommands() throws Exception {
-        assertThat(loadedClasses(io.tidemark.server.AuditCommand.class, "--help"))
+        assertThat(loadedClasses("audit", "--help"))
                 .contains("usage: tidemark audit")
                 .doesNotContain("io.tidemark.server.ServerOptions");
     }
 
-    private static String loadedClasses(Class<?> main, String... arguments) throws Exception {
+    private static String loadedClasses(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-verbose:class",
                 "-cp",
                 System.getProperty("java.class.path"),
-                main.getName()));
+                Main.class.getName()));
         command.addAll(List.of(arguments));
         return run(command.toArray(String[]::new));
     }

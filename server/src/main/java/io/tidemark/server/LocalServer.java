@@ -83,11 +83,6 @@ public final class LocalServer implements AutoCloseable {
         this.background = background;
     }
 
-    /** Runs {@code tidemark local}. */
-    public static void main(String[] arguments) {
-        CommandRunner.load().run("local", arguments);
-    }
-
     /**
      * Opens the stores and starts the server. The HTTP port opens last, when all its routes and the Kafka port serve.
      *

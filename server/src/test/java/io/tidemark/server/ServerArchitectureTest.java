@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the order of the packages of the server and the command line. Also checks that the server gets its time and
+ * Checks the order of the packages of the server. Also checks that the server gets its time and
  * its threads from its environment.
  */
 @Exhaustive
@@ -45,18 +45,7 @@ final class ServerArchitectureTest {
                     "server.kafka",
                     "server.groups",
                     "server.overview",
-                    "server",
-                    "cli.input",
-                    "cli.client",
-                    "cli.records",
-                    "cli.load",
-                    "cli.manage",
-                    "cli.schemas",
-                    "cli.check",
-                    "cli.storage",
-                    "cli.access",
-                    "cli.page",
-                    "cli")
+                    "server")
             .map(name -> "io.tidemark." + name)
             .toList();
 
@@ -96,7 +85,7 @@ final class ServerArchitectureTest {
             SERVER + ".http.HttpListener", "its stop waits for Vert.x, whose threads and timers run in real time",
             SERVER + ".kafka.group.EmbeddedGroupCoordinator", "Kafka's coordinator brings its own timer and threads");
 
-    private static final JavaClasses CLASSES = ArchitectureRules.productionClasses(SERVER, "io.tidemark.cli");
+    private static final JavaClasses CLASSES = ArchitectureRules.productionClasses(SERVER);
 
     @TempDir
     Path classes;
@@ -127,8 +116,8 @@ final class ServerArchitectureTest {
     @Test
     void useOfALaterPackageFailsARule() throws IOException {
         assertViolation(
-                "package io.tidemark.cli; public class Later {}",
-                "package io.tidemark.server; class User { io.tidemark.cli.Later used; }");
+                "package io.tidemark.server; public class Later {}",
+                "package io.tidemark.server.http; class User { io.tidemark.server.Later used; }");
     }
 
     @ParameterizedTest

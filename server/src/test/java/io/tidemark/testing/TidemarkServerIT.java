@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.cli.CommandResult;
 import io.tidemark.store.ConditionWaiter;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -189,10 +189,20 @@ class TidemarkServerIT {
     }
 
     private static List<String> values(TidemarkServer server, String topic) {
-        return CommandResult.of("read", topic, "--format=value", "--url=" + server.url())
-                .out()
-                .lines()
-                .toList();
+        TopicPartition partition = new TopicPartition(topic, 0);
+        List<String> values = new ArrayList<>();
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", server.bootstrapServers(), "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            while (consumer.position(partition) < end) {
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(record -> values.add(Objects.toString(record.value(), "")));
+            }
+        }
+        return values;
     }
 
     /** Leaves out the threads that the JDK and Netty start once for the whole JVM. */

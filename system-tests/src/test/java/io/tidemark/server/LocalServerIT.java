@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
-import io.tidemark.cli.Main;
 import io.tidemark.server.http.RawHttpClient;
 import io.tidemark.store.ConditionWaiter;
 import java.io.BufferedReader;
@@ -59,9 +58,9 @@ class LocalServerIT {
     @Test
     @Nightly
     void serverStillLogsWhileItStops() throws Exception {
-        List<String> command = new ArrayList<>(
-                ServerJavaCommand.of("server", "--port=0", "--kafka-port=0", "--in-memory", "--log-level=info"));
-        Collections.replaceAll(command, LocalServer.class.getName(), Main.class.getName());
+        List<String> command =
+                new ArrayList<>(ServerJavaCommand.of("--port=0", "--kafka-port=0", "--in-memory", "--log-level=info"));
+        Collections.replaceAll(command, "local", "server");
         try (ServerProcess server = ServerProcess.run(command)) {
             server.url();
 

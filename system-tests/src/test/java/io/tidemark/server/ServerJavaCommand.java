@@ -1,5 +1,6 @@
 package io.tidemark.server;
 
+import io.tidemark.cli.Main;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -79,7 +80,8 @@ final class ServerJavaCommand {
                 "-Xlog:cds*=off",
                 "-cp",
                 String.join(File.pathSeparator, CLASS_PATH),
-                LocalServer.class.getName()));
+                Main.class.getName(),
+                "local"));
         command.addAll(List.of(options));
         return command;
     }

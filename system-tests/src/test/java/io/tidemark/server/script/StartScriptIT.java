@@ -39,9 +39,8 @@ class StartScriptIT {
 
     /** The classes that the script names to the compiler. */
     private static final List<String> ENTRY_POINTS = List.of(
-            "server/src/main/java/io/tidemark/cli/Main.java",
-            "server/src/main/java/io/tidemark/cli/Rehearsal.java",
-            "server/src/main/java/io/tidemark/server/AuditCommand.java",
+            "cli/src/main/java/io/tidemark/cli/Main.java",
+            "cli/src/main/java/io/tidemark/cli/Rehearsal.java",
             "server/src/main/java/io/tidemark/testing/TidemarkServer.java",
             "clients/java/src/main/java/io/tidemark/client/Tidemark.java");
 
