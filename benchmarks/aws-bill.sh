@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints what Kafka traffic costs on AWS, by cause. Real clients use a real server. Its stores are in memory, count
-# their requests, and answer as slowly as AWS. docs/internals/inner-costs.md explains the method.
+# their requests, and answer as slowly as AWS. benchmarks/README.md explains the method.
 # usage: benchmarks/aws-bill.sh [OPTION…] [WORKLOAD…]
 #   --interval MS,…       the commit intervals (default 250,1000)
 #   --max-early-flushes N the ceiling of the servers (default: none)

@@ -35,6 +35,7 @@
         <!-- What the manual links to. No pattern may match Terraform's state or variables, which can have secrets. -->
         <include>CONTRIBUTING.md</include>
         <include>Dockerfile</include>
+        <include>benchmarks/README.md</include>
         <include>clients/*/README.md</include>
         <include>functions/Dockerfile</include>
         <include>infra/modules/tidemark/*.tf</include>
@@ -53,7 +54,7 @@
         <include>localstack/stack/*.tf</include>
         <include>storage/README.md</include>
         <include>storage/src/test/releases/README.md</include>
-        <include>system-tests/README.md</include>
+        <include>system-tests/*.md</include>
         <!-- The reading order in architecture.md links to the sources of the log. -->
         <include>storage/src/main/java/**/*.java</include>
       </includes>

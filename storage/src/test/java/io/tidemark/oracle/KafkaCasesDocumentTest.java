@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/internals/kafka-cases.md and the comparisons with a broker refer to the same case numbers, such as D34. */
+/** Checks that system-tests/kafka-cases.md and the comparisons with a broker refer to the same case numbers, such as D34. */
 class KafkaCasesDocumentTest {
-    private static final Path PAGE = Path.of("..", "docs", "internals", "kafka-cases.md");
+    private static final Path PAGE = Path.of("..", "system-tests", "kafka-cases.md");
     private static final Path TESTS = Path.of("../system-tests/src/test/java/io/tidemark/oracle");
 
     @Test

@@ -4,7 +4,7 @@
  * <p>{@link io.tidemark.oracle.KafkaBroker} starts the broker. {@link io.tidemark.oracle.KafkaConnection} sends
  * requests to the broker without Kafka's client library, because the library could change the responses.
  *
- * <p>The tag of a test, such as {@code D34}, is the number of its case in docs/internals/kafka-cases.md. If a test name ends with
+ * <p>The tag of a test, such as {@code D34}, is the number of its case in system-tests/kafka-cases.md. If a test name ends with
  * {@code _differsFromKafka}, Tidemark differs from Kafka on purpose, and docs/reference/kafka.md gives the
  * reason.
  *

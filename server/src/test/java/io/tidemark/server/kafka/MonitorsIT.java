@@ -172,7 +172,7 @@ final class MonitorsIT {
         assertThat(listed).containsExactlyInAnyOrderElementsOf(IDS);
     }
 
-    /** These are the counts of {@code docs/internals/inner-costs.md}. */
+    /** These are the counts of {@code docs/reference/prices.md}. */
     @Test
     void scrapeReadsEachHeadTwiceAndATopicForEachGroupWithOffsetsInIt() throws IOException {
         FaultInjector calls = new FaultInjector();

@@ -37,7 +37,7 @@ import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how a server starts if it must first read many committed offsets. Prints the time (docs/internals/inner-costs.md);
+ * Tests how a server starts if it must first read many committed offsets. Prints the time (benchmarks/README.md);
  * {@code -Dtidemark.commits=100000} sets the number of commits.
  */
 @Exhaustive
