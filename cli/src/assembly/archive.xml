@@ -55,6 +55,7 @@
         <include>storage/README.md</include>
         <include>storage/src/test/releases/README.md</include>
         <include>system-tests/*.md</include>
+        <include>system-tests/table-readers/README.md</include>
         <!-- The reading order in architecture.md links to the sources of the log. -->
         <include>storage/src/main/java/**/*.java</include>
       </includes>
