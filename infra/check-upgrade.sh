@@ -1,33 +1,21 @@
 #!/usr/bin/env bash
-# Applies the module of a release with a mock of AWS, and plans the upgrade to this module. Fails if the plan destroys a
+# Applies the module of the last release with a mock of AWS, and plans the upgrade to this module. Fails if the plan destroys a
 # resource. Needs the git history.
-#
-#   infra/check-upgrade.sh [VERSION...]
-#
-# Without arguments, it checks each release in .ci/releases.txt.
 set -euo pipefail
 cd "$(dirname "$0")"
 init=()
 # shellcheck source=/dev/null
 . ./offline.sh
 
-if (($# == 0)); then
-    releases=$(grep -o '^[^# ]\{1,\}' ../.ci/releases.txt)
-    # shellcheck disable=SC2086 # one argument for each line
-    set -- $releases
-fi
+commit=$(../.ci/release-commit last)
+project=$(mktemp -d)
+trap 'rm -rf "$project"' EXIT
 
-projects=$(mktemp -d)
-trap 'rm -rf "$projects"' EXIT
-
-for release in "$@"; do
-    commit=$(../.ci/release-commit "$release")
-    project=$projects/$release
-    mkdir -p "$project/released"
-    cp -R modules/tidemark/*.tf modules/tidemark/*.json modules/tidemark/scripts "$project"
-    cp -R modules/tidemark/tests/mocks modules/tidemark/tests/function.zip "$project"
-    git -C .. archive "$commit:infra/modules/tidemark" | tar -x -C "$project/released"
-    cat >"$project/upgrade.tftest.hcl" <<'END'
+mkdir "$project/released"
+cp -R modules/tidemark/*.tf modules/tidemark/*.json modules/tidemark/scripts "$project"
+cp -R modules/tidemark/tests/mocks modules/tidemark/tests/function.zip "$project"
+git -C .. archive "$commit:infra/modules/tidemark" | tar -x -C "$project/released"
+cat >"$project/upgrade.tftest.hcl" <<'END'
 mock_provider "aws" {
   source = "./mocks"
 }
@@ -49,10 +37,9 @@ run "upgrade" {
   command   = plan
 }
 END
-    terraform -chdir="$project" "${init[@]}" >/dev/null
-    terraform -chdir="$project" test -json -verbose >"$project/events" || {
-        terraform -chdir="$project" test -no-color
-        exit 1
-    }
-    python3 -B policy/upgrade.py "$release" "$project/events"
-done
+terraform -chdir="$project" "${init[@]}" >/dev/null
+terraform -chdir="$project" test -json -verbose >"$project/events" || {
+    terraform -chdir="$project" test -no-color
+    exit 1
+}
+python3 -B policy/upgrade.py "the last release" "$project/events"

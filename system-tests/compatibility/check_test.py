@@ -13,9 +13,27 @@ import client_api
 import client_names
 import flags
 import http_api
+import intended_breaks
 import java_api
 import terraform
 from contract import Contract
+
+INTENDED = """
+# a comment
+Use `--new` in its place.
+    gone: --old
+"""
+
+CHANGELOG = """
+## 2.0.0 - today
+
+### Breaks, and what to do
+
+- The flag `--old` is gone. Use `--new`
+  in its place.
+
+## 1.0.0
+"""
 
 OPENAPI = """
 paths:
@@ -289,15 +307,31 @@ class CompatibilityTest(unittest.TestCase):
             (message,) = java_api.differences_from_list(jar, JAVA_TYPES)
             self.assertIn("io.tidemark.Store can no longer be reached", message)
 
-    def test_only_the_full_check_compares_with_older_releases(self) -> None:
-        listing = "# oldest first\n1 v1 upgrade-only\n2 v2\n\n3 v3\n"
-        self.assertEqual(check.releases_to_compare(listing, full=False), ["3"])
-        self.assertEqual(check.releases_to_compare(listing, full=True), ["2", "3"])
+    def test_listed_break_with_its_step_in_the_changelog_passes(self) -> None:
+        self.assertEqual(intended_breaks.problems(["gone: --old"], INTENDED, CHANGELOG, "2.0.0"), [])
 
-    def test_list_of_releases_with_an_unknown_mark_or_nothing_to_compare_is_refused(self) -> None:
-        for listing in ("1 v1\n2 v2 new\n", "1 v1\n2\n", "1 v1 upgrade-only\n"):
-            with self.subTest(listing=listing), self.assertRaisesRegex(SystemExit, "releases.txt"):
-                check.releases_to_compare(listing, full=False)
+    def test_break_that_is_not_listed_fails(self) -> None:
+        found = ["gone: --old", "gone: --older"]
+        self.assertEqual(intended_breaks.problems(found, INTENDED, CHANGELOG, "2.0.0"), ["gone: --older"])
+
+    def test_listed_line_that_is_no_break_fails(self) -> None:
+        (problem,) = intended_breaks.problems([], INTENDED, CHANGELOG, "2.0.0")
+        self.assertRegex(problem, "^remove this line .*: gone: --old$")
+
+    def test_listed_break_fails_unless_its_step_is_among_the_breaks_of_this_version(self) -> None:
+        for old, new in (
+            ("Use `--new`", "Use another flag"),
+            ("### Breaks, and what to do\n", "### Breaks, and what to do\n\n### Changed\n"),
+            ("## 2.0.0 - today\n", "## 2.0.0\n\n## 1.1.0\n"),
+            ("## 2.0.0", "## 2.0.01"),
+        ):
+            with self.subTest(new=new):
+                (problem,) = intended_breaks.problems(["gone: --old"], INTENDED, changed(CHANGELOG, old, new), "2.0.0")
+                self.assertRegex(problem, "^CHANGELOG.md lacks this step .*: Use `--new` in its place.$")
+
+    def test_listed_break_without_a_step_is_refused(self) -> None:
+        with self.assertRaisesRegex(SystemExit, "no upgrade step"):
+            intended_breaks.problems(["gone: --old"], "    gone: --old\n", CHANGELOG, "2.0.0")
 
     def java_breaks(self, *changes: tuple[str, str, str]) -> list[str]:
         with tempfile.TemporaryDirectory() as folder:

@@ -80,7 +80,7 @@ def differences_from_list(jar: Path, listing: str) -> list[str]:
         " If only a server or a function needs it, keep it out of the public signatures of promised types."
         for name in sorted(promised - listed)
     ] + [
-        f"{name} can no longer be reached. If a release offered it, bring it back. Otherwise remove it from {path}."
+        f"{name} can no longer be reached. Bring it back, or remove it from {path}."
         for name in sorted(listed - promised)
     ]
 

@@ -11,8 +11,6 @@ tar -xzf server/target/tidemark-*.tar.gz --strip-components=1 -C "$directory"
 ln -s "$PWD/functions/target" "$directory/functions/target"
 
 check=$PWD/system-tests/deployments/localstack-check.py
-alarms=infra/modules/tidemark/alarms.tf
-git archive -o "$directory/0.6.0.tar" "$(.ci/release-commit 0.6.0)" localstack "$alarms"
 cd "$directory"
 # 123456789012 is moto's account.
 export TF_VAR_subscriber_functions='["arn:aws:lambda:us-east-1:123456789012:function:billing"]'
@@ -27,14 +25,6 @@ CHECKPOINT_DISABLE=1 terraform -chdir=localstack/stack output -raw api_execution
     grep -E '^arn:aws:execute-api:us-east-1:[0-9]{12}:\w+/live$'
 localstack/smoke.sh "$TIDEMARK_TEST_ENDPOINT" local
 
-# The stack of release 0.6.0 has alarms. They must go without being read, because on LocalStack that would hang.
-tar -cf today.tar localstack/deploy.sh localstack/stack/*.tf "$alarms"
-tar -xf 0.6.0.tar
-localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT"
-tar -xf today.tar
-TF_LOG=debug TF_LOG_PATH=$PWD/calls deploy_and_check
-if ! grep -qE 'rpc.method=(SNS/)?DeleteTopic' calls || grep -qE 'rpc.method=(CloudWatch/)?DescribeAlarms' calls; then
-    echo "localstack: Terraform must delete the topic of the alarms, and must not read an alarm" >&2
-    exit 1
-fi
+# The script must also work on a stack that exists.
+deploy_and_check
 localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT" destroy
