@@ -3839,6 +3839,7 @@ components:
         | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records |
         | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
         | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` names it |
+        | PAGE_TOKEN_REFUSED | the `page_token` is damaged, is for another topic or query, or lies above the end of a restored log; start again without it |
       type: string
     Problem:
       type: object
@@ -4740,7 +4741,6 @@ components:
         - is_sensitive
         - source
         - has_effect
-        - is_heeded
         - synonyms
       properties:
         kind: {const: KafkaTopicConfig}
@@ -4761,10 +4761,6 @@ components:
           description: |
             Whether the config has an effect in Tidemark. Configs about files or replicas of brokers have none. They are
             only stored and returned.
-          type: boolean
-        is_heeded:
-          description: the same as `has_effect`
-          deprecated: true
           type: boolean
         synonyms:
           description: all possible sources of the value; the first one is used

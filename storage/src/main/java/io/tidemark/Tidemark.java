@@ -92,11 +92,9 @@ import java.nio.ByteBuffer;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -150,7 +148,6 @@ public final class Tidemark {
     private final TableAdmin tableAdmin;
     private final MaintenanceRunner maintenance;
     private final Function<Scheduler, IntervalWriter> intervalWriters;
-    private volatile Consumer<TopicPartition> appendListener = partition -> {};
     private volatile Supplier<UnaryOperator<DeliveredRecord>> decoders = UnaryOperator::identity;
     private volatile RecordFilter.Compiler filters = RecordFilter.Compiler.NONE;
 
@@ -194,12 +191,8 @@ public final class Tidemark {
         IdleProducerStore idleProducers = new IdleProducerStore(heads, environment.executor());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, idleProducers, environment);
         this.conditionalWrites = new ConditionalProduceService(
-                appendRecords,
-                partitions,
-                ConflictSearch.factory(partitionReader, environment),
-                partition -> appendListener.accept(partition));
-        this.erasures = new ErasureService(
-                appendRecords, partitions, heads, environment, partition -> appendListener.accept(partition));
+                appendRecords, partitions, ConflictSearch.factory(partitionReader, environment));
+        this.erasures = new ErasureService(appendRecords, partitions, heads, environment);
         this.userKeys = new UserIdempotencyKeys(partitions, partitionReader, idleProducers, environment.executor());
         Executor lookups = objects.isLocal() ? ParallelTaskRunner.CALLER : environment.executor();
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, lookups, environment.sleeper());
@@ -275,7 +268,7 @@ public final class Tidemark {
      * @return one result for each batch, in the order of the request
      */
     public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
-        return announce(request, append.produce(request));
+        return append.produce(request);
     }
 
     /**
@@ -297,7 +290,7 @@ public final class Tidemark {
             int from = 0;
             for (ProduceRequest request : requests) {
                 int to = from + request.batches().size();
-                answers.add(announce(request, all.subList(from, to)));
+                answers.add(all.subList(from, to));
                 from = to;
             }
             return answers;
@@ -314,16 +307,6 @@ public final class Tidemark {
         return intervalWriters.apply(Scheduler.on(threads));
     }
 
-    private List<ResultOrError<BatchAppendResult>> announce(
-            ProduceRequest request, List<ResultOrError<BatchAppendResult>> answers) {
-        for (int i = 0; i < answers.size(); i++) {
-            if (answers.get(i) instanceof ResultOrError.Success) {
-                appendListener.accept(request.batches().get(i).partition());
-            }
-        }
-        return answers;
-    }
-
     /**
      * Appends records that are not in batches yet. Combines the records of each partition into one batch.
      *
@@ -333,12 +316,7 @@ public final class Tidemark {
      * @return one result for each record, in the order of the request
      */
     public List<ResultOrError<RecordAppendResult>> produceRecords(ProduceRecordsRequest request) {
-        List<ResultOrError<RecordAppendResult>> answers = appendRecords.produce(request);
-        Set<TopicPartition> appended = new HashSet<>();
-        answers.forEach(
-                answer -> answer.map(record -> appended.add(new TopicPartition(request.topic(), record.partition()))));
-        appended.forEach(appendListener);
-        return answers;
+        return appendRecords.produce(request);
     }
 
     /** Returns the object that appends records on a condition. It is internal, and may change. */
@@ -370,11 +348,6 @@ public final class Tidemark {
     /** Lets subscriptions have filters. It is internal, and may change. */
     public void useFilters(RecordFilter.Compiler compiler) {
         this.filters = compiler;
-    }
-
-    /** Sets a listener for the appends of this instance. The listener must be fast, and must not throw. */
-    public void onAppend(Consumer<TopicPartition> listener) {
-        appendListener = listener;
     }
 
     /**

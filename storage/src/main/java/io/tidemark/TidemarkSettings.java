@@ -47,26 +47,6 @@ public record TidemarkSettings(
         }
     }
 
-    /** Creates settings without a limit for early flushes. */
-    public TidemarkSettings(
-            MaintenanceSettings maintenance,
-            Duration maxTransactionTimeout,
-            long cacheBytes,
-            boolean sealsInBackground,
-            TopicDefaults topicDefaults,
-            Duration commitInterval,
-            Duration promptWindow) {
-        this(
-                maintenance,
-                maxTransactionTimeout,
-                cacheBytes,
-                sealsInBackground,
-                topicDefaults,
-                commitInterval,
-                promptWindow,
-                OptionalInt.empty());
-    }
-
     /** Creates settings with the usual topic defaults, and without a commit interval. */
     public TidemarkSettings(
             MaintenanceSettings maintenance,
@@ -80,7 +60,8 @@ public record TidemarkSettings(
                 sealsInBackground,
                 TopicDefaults.KAFKA,
                 Duration.ZERO,
-                USUAL_PROMPT_WINDOW);
+                USUAL_PROMPT_WINDOW,
+                OptionalInt.empty());
     }
 
     public TidemarkSettings withTopicDefaults(TopicDefaults newDefaults) {
@@ -116,18 +97,6 @@ public record TidemarkSettings(
                 topicDefaults,
                 interval,
                 promptWindow,
-                maxEarlyFlushes);
-    }
-
-    public TidemarkSettings withPromptWindow(Duration window) {
-        return new TidemarkSettings(
-                maintenance,
-                maxTransactionTimeout,
-                cacheBytes,
-                sealsInBackground,
-                topicDefaults,
-                commitInterval,
-                window,
                 maxEarlyFlushes);
     }
 

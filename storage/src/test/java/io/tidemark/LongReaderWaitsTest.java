@@ -79,7 +79,10 @@ final class LongReaderWaitsTest {
                                 Optional.of(Subscription.Settings.EARLIEST),
                                 Optional.of(500),
                                 Optional.empty(),
-                                Optional.empty()),
+                                Optional.empty(),
+                                Optional.empty(),
+                                List.of(),
+                                Duration.ZERO),
                         1_000));
         List<SubscriptionAndPartition> starts = new ArrayList<>();
         log.process().subscriptions().wake(List.of(log.topic().partition(0)), starts::add);

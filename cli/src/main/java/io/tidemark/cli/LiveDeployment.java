@@ -3,7 +3,6 @@ package io.tidemark.cli;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.layout.BucketMark;
-import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.StartupException;
@@ -71,12 +70,6 @@ final class LiveDeployment implements AutoCloseable {
         Instant until = MaintenancePause.begin(items, environment.clock());
         text.say("paused", "maintenance of " + table() + " until " + until + ". To end the pause earlier:");
         text.command(text.resumption(table()));
-        if (!LastMaintenanceRun.obeysPause(items)) {
-            text.warn("nothing shows that the maintenance of " + table()
-                    + " obeys this pause. Releases before 0.11.0 ignore it, and go on deleting objects. To stop them, set"
-                    + " `maintenance_enabled = false` in the module's block, and run `terraform apply` now. Also stop each"
-                    + " server that runs maintenance. When you have finished, remove that line, and apply again.");
-        }
     }
 
     void resumeMaintenance() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.cost.SharedUsage;
-import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TopicItem;
@@ -164,19 +163,6 @@ class RestoreCommandIT {
         assertThat(liveItemsWithoutPause()).isEqualTo(before);
         assertThat(runPrinted(paused, "--resume-maintenance").status()).isZero();
         assertThat(AwsTestEndpoint.scan(live)).isEqualTo(before);
-    }
-
-    @Test
-    void maintenanceThatMayIgnoreThePauseGetsAWarningAndTheRestoreGoesOn() {
-        write(orders, 0);
-        assertThat(stores.items().get(LastMaintenanceRun.key())).isEmpty();
-        copyTable("restored", TIME);
-
-        CommandResult result = restore(AT_TIME);
-
-        assertThat(result.err()).contains("Warning:", "maintenance_enabled = false");
-        assertThat(result.out()).contains("findings  none", "adopt-bucket");
-        assertThat(result.status()).isZero();
     }
 
     @Test

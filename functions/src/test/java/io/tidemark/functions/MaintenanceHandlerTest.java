@@ -20,8 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class MaintenanceHandlerTest {
     private static final TopicName TOPIC = new TopicName("logs");
@@ -55,19 +53,6 @@ class MaintenanceHandlerTest {
                 FixedLambdaContext.with(Duration.ofMinutes(1)));
         assertThat(report).containsEntry("partitions_visited", 2);
         assertThat(report.get("done")).asString().contains("seal=1", "merge=0");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"drop-attempts", "drop-producers"})
-    void deprecatedStepNameIsAcceptedAndStartsNoOtherStep(String step) {
-        produce();
-
-        Map<String, Object> report = later.handleRequest(
-                Map.of("topics", List.of("logs"), "steps", List.of(step)),
-                FixedLambdaContext.with(Duration.ofMinutes(1)));
-
-        assertThat(report).containsEntry("failed", List.of()).doesNotContainKey("warning");
-        assertThat(report.get("done")).asString().contains(step + "=0", "seal=0", "merge=0");
     }
 
     @Test

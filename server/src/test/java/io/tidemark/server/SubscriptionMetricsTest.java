@@ -38,7 +38,10 @@ class SubscriptionMetricsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Duration.ZERO);
         TopicEnvironment.value(service.tidemark().subscriptions().put(request, 1));
         TopicEnvironment.value(TopicEnvironment.produce(
                 service.tidemark(), 0, RawBatchBuilder.plain("v", env.clock().millis())));

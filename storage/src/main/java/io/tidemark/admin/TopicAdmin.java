@@ -39,12 +39,8 @@ public final class TopicAdmin {
     /**
      * @param cache the topic cache of this process. When a method changes a topic, it removes the topic from this
      *     cache. Other processes may use the old configs for up to {@link TopicCache#MAX_AGE}.
+     * @param defaults what a new topic gets if its creator does not choose
      */
-    public TopicAdmin(ItemStore items, RuntimeEnvironment environment, TopicCache cache) {
-        this(items, environment, cache, TopicDefaults.KAFKA);
-    }
-
-    /** @param defaults what a new topic gets if its creator does not choose */
     public TopicAdmin(ItemStore items, RuntimeEnvironment environment, TopicCache cache, TopicDefaults defaults) {
         this.defaults = defaults;
         this.store = new UncachedTopicReader(items, environment.executor());

@@ -35,7 +35,6 @@ public final class ServerRegistry {
      *
      * @param incarnationId identifies the server's process
      * @param heartbeats a counter that grows while the server is alive
-     * @param rejoins whether the server registers again if its registration is deleted
      * @param rack the zone of the server
      */
     public record Server(
@@ -44,7 +43,6 @@ public final class ServerRegistry {
             int port,
             String incarnationId,
             long heartbeats,
-            boolean rejoins,
             Optional<Identity> identity,
             Optional<String> rack) {
         public boolean isAt(String otherHost, int otherPort) {
@@ -60,13 +58,12 @@ public final class ServerRegistry {
                     item.port(),
                     item.incarnationId(),
                     item.heartbeats(),
-                    item.rejoins(),
                     identity,
                     item.rack());
         }
 
         private Server with(Optional<Identity> current) {
-            return new Server(nodeId, host, port, incarnationId, heartbeats, rejoins, current, rack);
+            return new Server(nodeId, host, port, incarnationId, heartbeats, current, rack);
         }
 
         private ServerRegistrationItem item() {
@@ -76,7 +73,7 @@ public final class ServerRegistry {
                     port,
                     incarnationId,
                     heartbeats,
-                    rejoins,
+                    /* rejoins= */ true,
                     identity.map(Identity::login),
                     identity.map(Identity::certificate),
                     rack);
@@ -116,8 +113,7 @@ public final class ServerRegistry {
             List<Server> servers = all();
             Optional<Server> before = find(servers, host, port);
             int nodeId = before.map(Server::nodeId).orElseGet(() -> nextNodeId(servers));
-            Server joined =
-                    new Server(nodeId, host, port, incarnationId, 0, true, ownIdentity.map(Supplier::get), rack);
+            Server joined = new Server(nodeId, host, port, incarnationId, 0, ownIdentity.map(Supplier::get), rack);
             ItemCondition unchanged = before.map(server -> server.item().sameIncarnationCondition())
                     .orElseGet(ItemFormatVersion::absentCondition);
             if (put(joined, unchanged)) {
@@ -147,7 +143,6 @@ public final class ServerRegistry {
                     missing.port(),
                     missing.incarnationId(),
                     0,
-                    true,
                     ownIdentity.map(Supplier::get),
                     missing.rack());
             if (put(joined, ItemFormatVersion.absentCondition())) {

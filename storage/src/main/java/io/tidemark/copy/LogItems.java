@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
 record LogItems(ItemStore store, RuntimeEnvironment environment) {
     /**
      * The partition keys that do not depend on a topic. These stay behind: {@code L} names Iceberg files of the source, {@code O}
-     * belongs to the sweep, and no paused subscription needs a timer in {@code W}.
+     * belongs to the sweep, and nothing reads {@code W}.
      */
     private static final List<String> FIXED_KEYS = List.of("N", "U", "R", "RS", "RG", "G", "V", "F");
 

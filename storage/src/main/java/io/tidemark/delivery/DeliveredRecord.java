@@ -49,20 +49,9 @@ public record DeliveredRecord(
      */
     public record Json(String dataFormat, int schemaId, Bytes text) {}
 
-    /** Creates a record of a subscription. */
-    public DeliveredRecord(
-            TopicPartition source,
-            long sourceOffset,
-            TimestampType timestampType,
-            StoredRecord record,
-            Optional<Json> decodedKey,
-            Optional<Json> decodedValue) {
-        this(source, sourceOffset, timestampType, record, decodedKey, decodedValue, Optional.empty());
-    }
-
     /** Creates a record that is not decoded. */
     public DeliveredRecord(TopicPartition source, long sourceOffset, TimestampType timestampType, StoredRecord record) {
-        this(source, sourceOffset, timestampType, record, Optional.empty(), Optional.empty());
+        this(source, sourceOffset, timestampType, record, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public DeliveredRecord withJson(Optional<Json> key, Optional<Json> value) {

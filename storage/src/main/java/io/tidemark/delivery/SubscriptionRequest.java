@@ -29,30 +29,4 @@ public record SubscriptionRequest(
         Optional<Boolean> deadLetters,
         Optional<Boolean> decodes,
         List<String> filters,
-        Duration batchWindow) {
-
-    /** Creates a request for a subscription that gets each record at once. */
-    public SubscriptionRequest(
-            TopicName topic,
-            String name,
-            String function,
-            Optional<Long> start,
-            Optional<Integer> batchSize,
-            Optional<Integer> tries,
-            Optional<Boolean> deadLetters,
-            Optional<Boolean> decodes) {
-        this(topic, name, function, start, batchSize, tries, deadLetters, decodes, List.of(), Duration.ZERO);
-    }
-
-    /** Creates a request for a subscription that gets the stored bytes. */
-    public SubscriptionRequest(
-            TopicName topic,
-            String name,
-            String function,
-            Optional<Long> start,
-            Optional<Integer> batchSize,
-            Optional<Integer> tries,
-            Optional<Boolean> deadLetters) {
-        this(topic, name, function, start, batchSize, tries, deadLetters, Optional.empty());
-    }
-}
+        Duration batchWindow) {}

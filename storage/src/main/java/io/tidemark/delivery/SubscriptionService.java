@@ -95,10 +95,6 @@ public final class SubscriptionService {
         }
     }
 
-    public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
-        this(items, log, new DeliveryPools(), RecordFilter.Compiler.NONE, environment);
-    }
-
     public SubscriptionService(
             ItemStore items,
             LogAccess log,
@@ -416,22 +412,15 @@ public final class SubscriptionService {
     /**
      * Restarts deliveries that crashed, never started, or have finished their retry delay. Also starts those for which
      * {@link #wake} was never called, because the notice of a change was lost. Call this every minute.
-     */
-    public void wakeDue(Consumer<SubscriptionAndPartition> start) {
-        wakeDueAndMeasureLag(start);
-    }
-
-    /**
-     * Works like {@link #wakeDue}. It measures the lag from the stored positions, so it also sees a subscription whose
+     *
+     * <p>It measures the lag from the stored positions, so it also sees a subscription whose
      * deliveries do not run at all.
      *
      * @return the highest age of the next record, among all subscriptions that are not paused; empty if a
      *     subscription, a topic or a partition could not be checked
      */
     public Optional<Duration> wakeDueAndMeasureLag(Consumer<SubscriptionAndPartition> start) {
-        Optional<Duration> lag = checkAll(start);
-        store.deleteDueTimers();
-        return lag;
+        return checkAll(start);
     }
 
     /**

@@ -12,8 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Start time of the last scheduled maintenance run. The report of maintenance shows the time between runs. The item also
- * says that this run obeys a {@link MaintenancePause}. Thread-safe.
+ * Start time of the last scheduled maintenance run. The report of maintenance shows the time between runs. Thread-safe.
  *
  * <p>The time is kept in memory and stored at most once per {@link #STORE_INTERVAL}. The item has the partition key
  * {@code N} and the sort key {@code run}.
@@ -25,7 +24,7 @@ public final class LastMaintenanceRun {
     private static final ItemKey KEY = new ItemKey("N", "run");
     private static final String BEGUN = "begun";
 
-    /** Is 1, or missing. A release that ignores a pause replaces the whole item, and so removes this attribute. */
+    /** Tells the {@code restore} of release 0.11.0 that this run obeys a {@link MaintenancePause}. */
     private static final String OBEYS_PAUSE = "pauses";
 
     private static final Logger LOG = LoggerFactory.getLogger(LastMaintenanceRun.class);
@@ -57,11 +56,6 @@ public final class LastMaintenanceRun {
             }
         }
         return previous.map(time -> Duration.between(time, now));
-    }
-
-    /** Returns whether scheduled maintenance has run, and was of a release that obeys a pause when it last stored its time. */
-    public static boolean obeysPause(ItemStore items) {
-        return items.get(KEY).flatMap(item -> item.attribute(OBEYS_PAUSE)).isPresent();
     }
 
     public static ItemKey key() {

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param host where clients reach the server
  * @param incarnationId identifies the running server process. After a restart, the server writes a new value.
  * @param heartbeats a counter. The server adds 1 every few seconds. If the counter stops, the server has crashed.
- * @param rejoins whether the server registers again if this item is deleted. Release 0.2.0 does not.
+ * @param rejoins whether the server registers again if this item is deleted. Only release 0.11.0 asks.
  * @param login the SCRAM credential with which the process logs in to other servers; empty without TLS
  * @param certificate the SHA-256 hash of the certificate that the server presents; empty without TLS
  * @param rack the zone of the server. Earlier releases neither write nor read it.

@@ -82,11 +82,6 @@ public record Subscription(
         public Settings(String function, long start, int batchSize, int tries, boolean decodes) {
             this(function, start, batchSize, tries, decodes, List.of(), Duration.ZERO);
         }
-
-        /** Creates the settings of a subscription that gets the stored bytes. */
-        public Settings(String function, long start, int batchSize, int tries) {
-            this(function, start, batchSize, tries, false);
-        }
     }
 
     public static ItemKey key(TopicId topic, SubscriptionName name) {

@@ -41,7 +41,7 @@
  * <tr><td>{@code V}</td><td>{@code <topic id>#<subscription>}</td>
  * <td>{@link io.tidemark.layout.Subscription}</td></tr>
  * <tr><td>{@code W}</td><td>{@code <time>#<topic id>#<partition>#<subscription>}</td>
- * <td>{@link io.tidemark.layout.DeliveryRetryTimer}</td></tr>
+ * <td>a retry timer of releases before 0.11.0, which nothing reads</td></tr>
  * <tr><td>{@code O}</td><td>object key</td><td>{@link io.tidemark.layout.OrphanNotesItem}</td></tr>
  * <tr><td>{@code L}</td><td>table name</td><td>{@link io.tidemark.layout.TableItem}</td></tr>
  * <tr><td>{@code G}</td><td>group id</td><td>{@link io.tidemark.layout.GroupItem}</td></tr>

@@ -9,10 +9,6 @@ import io.tidemark.layout.PartitionHead;
  * @param hasErasures whether the partition has ever had an order to erase the history of a key
  */
 public record PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes, boolean hasErasures) {
-    public PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes) {
-        this(offsets, sizeBytes, /* hasErasures= */ false);
-    }
-
     static PartitionOffsetsAndSize of(PartitionHead head) {
         return new PartitionOffsetsAndSize(
                 PartitionOffsets.of(head), head.sizeBytes(), head.offsets().erased() > 0);

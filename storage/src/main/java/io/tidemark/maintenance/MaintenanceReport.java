@@ -39,11 +39,7 @@ public record MaintenanceReport(
      * @param oldestDue how long the oldest entry of the queue had been due when the run began, or the next pass of
      *     a compaction that it left unfinished, or an erasure that it could not advance; empty if nothing was due
      */
-    public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge, Optional<Duration> oldestDue) {
-        public Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {
-            this(sinceLastRun, merge, Optional.empty());
-        }
-    }
+    public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge, Optional<Duration> oldestDue) {}
 
     /**
      * A maintenance step that was skipped or has failed.
@@ -58,18 +54,5 @@ public record MaintenanceReport(
         done = Map.copyOf(done);
         skipped = List.copyOf(skipped);
         failed = List.copyOf(failed);
-    }
-
-    /** Creates the report of a run that has not waited for a table. */
-    public MaintenanceReport(
-            int partitionsVisited,
-            int leftDue,
-            Map<MaintenanceStepName, Integer> done,
-            List<Incident> skipped,
-            List<Incident> failed,
-            Optional<OrphanSweepResult> swept,
-            Lags lags,
-            Duration elapsed) {
-        this(partitionsVisited, leftDue, done, skipped, failed, swept, lags, elapsed, 0);
     }
 }

@@ -12,13 +12,11 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicPartition;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
@@ -33,17 +31,12 @@ public final class ConditionalProduceService {
     private final RecordProduceService records;
     private final TopicAndPartitionFinder partitions;
     private final ConditionCheck.Factory checks;
-    private final Consumer<TopicPartition> appendListener;
 
     public ConditionalProduceService(
-            RecordProduceService records,
-            TopicAndPartitionFinder partitions,
-            ConditionCheck.Factory checks,
-            Consumer<TopicPartition> appendListener) {
+            RecordProduceService records, TopicAndPartitionFinder partitions, ConditionCheck.Factory checks) {
         this.records = records;
         this.partitions = partitions;
         this.checks = checks;
-        this.appendListener = appendListener;
     }
 
     /**
@@ -182,7 +175,6 @@ public final class ConditionalProduceService {
                     ? check.unmet().orElseThrow()
                     : new Results(results);
         }
-        appendListener.accept(new TopicPartition(topic.name(), partition));
         return new Results(results);
     }
 }

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,8 +36,7 @@ public record ErasureService(
         RecordProduceService records,
         TopicAndPartitionFinder partitions,
         PartitionHeadStore heads,
-        RuntimeEnvironment environment,
-        Consumer<TopicPartition> appendListener) {
+        RuntimeEnvironment environment) {
     private static final int MAX_ATTEMPTS = 10;
 
     /**
@@ -79,10 +77,10 @@ public record ErasureService(
                 Optional.empty(),
                 Optional.empty());
         // A new topic of the same name must not get the tombstone, because the order goes to this one.
-        return records.produce(request.within(deadline), found.topic()).get(0).then(stored -> {
-            appendListener.accept(partition);
-            return announceAndStore(found, new Order(stored.offset(), stored.timestampMs(), 0, stored.timestampMs()));
-        });
+        return records.produce(request.within(deadline), found.topic())
+                .get(0)
+                .then(stored -> announceAndStore(
+                        found, new Order(stored.offset(), stored.timestampMs(), 0, stored.timestampMs())));
     }
 
     /** The head comes first: maintenance reads the orders, and the sweep deletes early, only if it has {@code erased}. */

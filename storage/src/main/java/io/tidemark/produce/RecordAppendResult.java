@@ -9,9 +9,4 @@ package io.tidemark.produce;
  *     this offset. This request has then stored nothing there.
  * @param differs whether that record has another key, value or headers. False if retention or compaction has removed it.
  */
-public record RecordAppendResult(int partition, long offset, long timestampMs, boolean repeated, boolean differs) {
-    /** Creates the result for a record that this request has stored. */
-    public RecordAppendResult(int partition, long offset, long timestampMs) {
-        this(partition, offset, timestampMs, false, false);
-    }
-}
+public record RecordAppendResult(int partition, long offset, long timestampMs, boolean repeated, boolean differs) {}

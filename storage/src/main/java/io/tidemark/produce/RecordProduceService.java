@@ -262,7 +262,7 @@ public final class RecordProduceService {
         return prepared;
     }
 
-    /** Clients up to 0.7.0 read this text. They halve a request with the caller's key only if each record fits alone. */
+    /** Names the error TOO_MANY_RECORDS only if each record fits alone, because clients then halve the request. */
     private KafkaErrorDetails whyNotOneBatch(
             ProduceRecordsRequest request, Topic topic, PartitionRecords group, int fitting) {
         List<NewRecord> records = group.part();

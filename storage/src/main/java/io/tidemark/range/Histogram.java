@@ -31,24 +31,9 @@ public record Histogram(
         heldBack = List.copyOf(heldBack);
     }
 
-    /** Creates a histogram that names no open transaction. */
-    public Histogram(List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared, OptionalLong readBytes) {
-        this(buckets, nextToken, uncompared, readBytes, List.of());
-    }
-
     /** Creates a histogram that does not say how much it has read. */
     public Histogram(List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared) {
-        this(buckets, nextToken, uncompared, OptionalLong.empty());
-    }
-
-    /** Creates a histogram that has compared all its records. */
-    public Histogram(List<Bucket> buckets, Optional<String> nextToken) {
-        this(buckets, nextToken, Uncompared.NONE);
-    }
-
-    /** Creates a histogram without a token. */
-    public Histogram(List<Bucket> buckets) {
-        this(buckets, Optional.empty());
+        this(buckets, nextToken, uncompared, OptionalLong.empty(), List.of());
     }
 
     public boolean isExact() {

@@ -3,7 +3,9 @@ package io.tidemark.range;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.layout.Varints;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.nio.BufferUnderflowException;
@@ -113,7 +115,11 @@ final class PageToken {
     }
 
     private static <T> ResultOrError<T> refuse(String reason) {
+        return refusal("The page token " + reason + ". Leave it out to start again.");
+    }
+
+    static <T> ResultOrError<T> refusal(String message) {
         return ResultOrError.failure(
-                KafkaError.INVALID_REQUEST, "The page token " + reason + ". Leave it out to start again.");
+                new KafkaErrorDetails(KafkaError.INVALID_REQUEST, message).named(ErrorName.PAGE_TOKEN_REFUSED));
     }
 }

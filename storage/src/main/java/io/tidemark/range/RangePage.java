@@ -47,58 +47,11 @@ public record RangePage(
             endOffsets = Map.copyOf(endOffsets);
             heldBack = List.copyOf(heldBack);
         }
-
-        /** Creates a start at which no transaction is open. */
-        public Start(TopicId topicId, Map<Integer, Long> endOffsets, Optional<String> token) {
-            this(topicId, endOffsets, token, List.of());
-        }
     }
 
     public RangePage {
         records = List.copyOf(records);
         lost = List.copyOf(lost);
         caughtUp = Map.copyOf(caughtUp);
-    }
-
-    /** Creates a page that does not say how much it has read. */
-    public RangePage(
-            List<RangeRecord> records,
-            Optional<String> nextToken,
-            List<LostOffsets> lost,
-            Map<Integer, Long> caughtUp,
-            Duration retryAfter,
-            Optional<Start> start,
-            Uncompared uncompared) {
-        this(records, nextToken, lost, caughtUp, retryAfter, start, uncompared, OptionalLong.empty());
-    }
-
-    /** Creates a page that has compared all its records. */
-    public RangePage(
-            List<RangeRecord> records,
-            Optional<String> nextToken,
-            List<LostOffsets> lost,
-            Map<Integer, Long> caughtUp,
-            Duration retryAfter,
-            Optional<Start> start) {
-        this(records, nextToken, lost, caughtUp, retryAfter, start, Uncompared.NONE);
-    }
-
-    /** Creates a page that fixes no ends. */
-    public RangePage(
-            List<RangeRecord> records,
-            Optional<String> nextToken,
-            List<LostOffsets> lost,
-            Map<Integer, Long> caughtUp,
-            Duration retryAfter) {
-        this(records, nextToken, lost, caughtUp, retryAfter, Optional.empty());
-    }
-
-    /** Creates a page after which a reader need not wait. */
-    public RangePage(
-            List<RangeRecord> records,
-            Optional<String> nextToken,
-            List<LostOffsets> lost,
-            Map<Integer, Long> caughtUp) {
-        this(records, nextToken, lost, caughtUp, Duration.ZERO);
     }
 }

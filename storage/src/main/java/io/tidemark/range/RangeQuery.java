@@ -37,15 +37,9 @@ public record RangeQuery(
         this(selection, contains, order, follows, ignoresCase, filter, Optional.empty());
     }
 
-    /** Creates a query without a filter. */
-    public RangeQuery(
-            RangeSelection selection, Optional<Bytes> contains, Order order, boolean follows, boolean ignoresCase) {
-        this(selection, contains, order, follows, ignoresCase, Optional.empty());
-    }
-
     /** Creates a query in which letter case counts. */
     public RangeQuery(RangeSelection selection, Optional<Bytes> contains, Order order, boolean follows) {
-        this(selection, contains, order, follows, /* ignoresCase= */ false);
+        this(selection, contains, order, follows, /* ignoresCase= */ false, Optional.empty());
     }
 
     /** The order of the partitions. The records of one partition come in offset order, or in the reverse of it. */

@@ -1,6 +1,5 @@
 package io.tidemark.range;
 
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 
 /** An intact page token names more than the log has. A log never gets shorter, except by a restore. */
@@ -14,6 +13,6 @@ final class RestoredLogException extends RuntimeException {
     }
 
     <T> ResultOrError<T> refusal() {
-        return ResultOrError.failure(KafkaError.INVALID_REQUEST, String.valueOf(getMessage()));
+        return PageToken.refusal(String.valueOf(getMessage()));
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.record;
 
-/** Tells apart errors that share a code. Clients get it as {@code error_name}; earlier ones match the message. */
+/** Tells apart errors that share a code. Clients get it as {@code error_name}. */
 public enum ErrorName {
     UNKNOWN_FIELD,
     /** Smaller requests with the same records can succeed. */
@@ -11,5 +11,7 @@ public enum ErrorName {
     /** The request is invalid, but its key has stored records, which may be the same. */
     IDEMPOTENCY_KEY_HAS_RECORDS,
     /** A stored batch is damaged, or its object is missing. The other partitions can be read. */
-    PARTITION_DAMAGED
+    PARTITION_DAMAGED,
+    /** A page token is damaged, or does not fit the topic, the query or the log. The read must begin again. */
+    PAGE_TOKEN_REFUSED
 }

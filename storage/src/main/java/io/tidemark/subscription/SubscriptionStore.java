@@ -1,6 +1,5 @@
 package io.tidemark.subscription;
 
-import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
@@ -110,13 +109,6 @@ public final class SubscriptionStore {
             }
         }
         return isComplete;
-    }
-
-    /** Deletes some of the timers that earlier releases have written. Their processes rely on each until it is due. */
-    public void deleteDueTimers() {
-        items.query(DeliveryRetryTimer.due(environment.clock().instant(), ITEMS_PER_QUERY))
-                .entries()
-                .forEach(timer -> items.delete(timer.key(), List.of()));
     }
 
     /** Stores a new subscription. Returns false if the topic already has a subscription with this name. */

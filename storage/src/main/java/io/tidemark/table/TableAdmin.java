@@ -45,10 +45,6 @@ public final class TableAdmin {
         }
     }
 
-    public TableAdmin(TableRegistry registry, TopicAdmin topics, ReadableRangeReader ranges) {
-        this(registry, topics, ranges, Runnable::run);
-    }
-
     /** @param executor reads several partitions at once */
     public TableAdmin(TableRegistry registry, TopicAdmin topics, ReadableRangeReader ranges, Executor executor) {
         this.registry = registry;

@@ -35,46 +35,6 @@ public record TableStatus(
         int heldPartitions,
         RefusedColumns refusedColumns) {
 
-    /** Creates a status without refused columns. */
-    public TableStatus(
-            TopicName topic,
-            State state,
-            Optional<String> metadataLocation,
-            Optional<Long> lag,
-            TableColumns columns,
-            long missedOffsets,
-            Optional<String> error,
-            Map<String, String> derivedColumns,
-            List<Long> nextOffsets,
-            List<Long> endOffsets,
-            int heldPartitions) {
-        this(
-                topic,
-                state,
-                metadataLocation,
-                lag,
-                columns,
-                missedOffsets,
-                error,
-                derivedColumns,
-                nextOffsets,
-                endOffsets,
-                heldPartitions,
-                RefusedColumns.NONE);
-    }
-
-    /** Creates a status without derived columns, offsets and holds. */
-    public TableStatus(
-            TopicName topic,
-            State state,
-            Optional<String> metadataLocation,
-            Optional<Long> lag,
-            TableColumns columns,
-            long missedOffsets,
-            Optional<String> error) {
-        this(topic, state, metadataLocation, lag, columns, missedOffsets, error, Map.of(), List.of(), List.of(), 0);
-    }
-
     /** Whether runs copy records into the table. */
     public enum State {
         ACTIVE,

@@ -38,17 +38,6 @@ public record TableProgress(
         derivedColumns = Collections.unmodifiableMap(new TreeMap<>(derivedColumns));
     }
 
-    /** Creates the progress of a table without refused columns. */
-    public TableProgress(
-            Optional<String> metadataLocation,
-            List<Long> nextOffsets,
-            TableColumns columns,
-            long missedOffsets,
-            Optional<String> error,
-            Map<String, String> derivedColumns) {
-        this(metadataLocation, nextOffsets, columns, missedOffsets, error, derivedColumns, RefusedColumns.NONE);
-    }
-
     /** Creates the progress of a table without derived columns. */
     public TableProgress(
             Optional<String> metadataLocation,
@@ -56,7 +45,7 @@ public record TableProgress(
             TableColumns columns,
             long missedOffsets,
             Optional<String> error) {
-        this(metadataLocation, nextOffsets, columns, missedOffsets, error, Map.of());
+        this(metadataLocation, nextOffsets, columns, missedOffsets, error, Map.of(), RefusedColumns.NONE);
     }
 
     public TableProgress withError(String message) {

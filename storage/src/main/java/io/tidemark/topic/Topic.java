@@ -43,12 +43,6 @@ public record Topic(
         this(name, id, partitionCount, config, createdAt, deleting, requestedReplicas, /* hasGrown= */ false);
     }
 
-    /** Creates a topic for which no client has chosen a replication factor. */
-    public Topic(
-            TopicName name, TopicId id, int partitionCount, TopicConfig config, Instant createdAt, boolean deleting) {
-        this(name, id, partitionCount, config, createdAt, deleting, Optional.empty());
-    }
-
     public Topic withConfig(TopicConfig changed) {
         return new Topic(name, id, partitionCount, changed, createdAt, deleting, requestedReplicas, hasGrown);
     }

@@ -77,7 +77,7 @@ final class SettingsOfLaterReleaseTest {
                 TOPIC,
                 env.topic().id(),
                 new SubscriptionName("billing"),
-                new Subscription.Settings("function", Subscription.Settings.EARLIEST, 100, 5),
+                new Subscription.Settings("function", Subscription.Settings.EARLIEST, 100, 5, false),
                 Optional.empty(),
                 false,
                 1);

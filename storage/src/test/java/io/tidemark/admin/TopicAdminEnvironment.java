@@ -19,6 +19,7 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.util.HashSet;
@@ -53,7 +54,7 @@ final class TopicAdminEnvironment extends TestEnvironment {
      */
     TopicAdmin topics(StoreInterceptor interceptor) {
         ItemStore seen = new WrittenHeads(items(interceptor));
-        return new TopicAdmin(seen, environment(), new TopicCache(seen, clock()));
+        return new TopicAdmin(seen, environment(), new TopicCache(seen, clock()), TopicDefaults.KAFKA);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -87,6 +88,7 @@ final class UncachedTopicReaderTest {
                 partitions,
                 TopicConfig.DEFAULTS,
                 Instant.EPOCH,
-                false);
+                false,
+                Optional.empty());
     }
 }

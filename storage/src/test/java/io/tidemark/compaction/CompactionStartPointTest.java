@@ -85,7 +85,7 @@ final class CompactionStartPointTest {
 
     private static CompactionInput task(long low, long cleaned) {
         TopicId id = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
-        Topic topic = new Topic(new TopicName("orders"), id, 1, TopicConfig.DEFAULTS, NOW, false);
+        Topic topic = new Topic(new TopicName("orders"), id, 1, TopicConfig.DEFAULTS, NOW, false, Optional.empty());
         PartitionHead head = new PartitionHead(
                 new PartitionHead.Offsets(low, 400, 400, 400, cleaned),
                 List.of(),

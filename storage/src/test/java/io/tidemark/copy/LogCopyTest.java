@@ -737,7 +737,7 @@ final class LogCopyTest {
                         if (call.isWrite() && !call.key().startsWith("D#")) {
                             target.passes(DAY);
                             functions.maintain(DUE);
-                            functions.subscriptions().wakeDue(started::add);
+                            functions.subscriptions().wakeDueAndMeasureLag(started::add);
                             functions.queueFunctions().wakeDueAndMeasureLag(started::add);
                             functions.subscriptions().wakeForItems(List.copyOf(undisturbed.keySet()), started::add);
                             functions.queueFunctions().wakeForItems(List.copyOf(undisturbed.keySet()), started::add);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.delivery.SubscriberInvoker.Answer;
-import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
@@ -215,41 +214,22 @@ final class CheckOfEachMinuteTest {
         assertThat(env.progress(0).lag()).isZero();
     }
 
-    /** A process of an earlier release does not write a timer again before it is due, so it must stay until then. */
-    @Test
-    void timersOfEarlierReleasesAreDeletedWhenTheyAreDue() {
-        String due = "%020d".formatted(env.log.now().plus(Duration.ofMinutes(2)).toEpochMilli());
-        for (int i = 0; i < 350; i++) {
-            env.log
-                    .items()
-                    .put(
-                            new ItemKey("W", due + "#" + env.log.topic().id() + "#" + i + "#billing"),
-                            new Item(Map.of()),
-                            List.of());
-        }
-
-        env.passes(MINUTE);
-        assertThat(timers()).isEqualTo(350);
-        env.passes(Duration.ofMinutes(4));
-
-        assertThat(timers()).isZero();
-    }
-
-    private int timers() {
-        return env.log
-                .items()
-                .query(DeliveryRetryTimer.due(env.log.now().plus(Duration.ofDays(1)), 1_000))
-                .entries()
-                .size();
-    }
-
     private void subscribe(TopicName topic, String name) {
         Optional<Integer> usual = Optional.empty();
         value(env.process
                 .subscriptions()
                 .put(
                         new SubscriptionRequest(
-                                topic, name, "other", Optional.empty(), usual, usual, Optional.of(false)),
+                                topic,
+                                name,
+                                "other",
+                                Optional.empty(),
+                                usual,
+                                usual,
+                                Optional.of(false),
+                                Optional.empty(),
+                                List.of(),
+                                Duration.ZERO),
                         1_000));
     }
 

@@ -103,7 +103,16 @@ final class DeliveryEnvironment {
 
     static SubscriptionRequest request(Optional<Boolean> deadLetters) {
         return new SubscriptionRequest(
-                TOPIC, NAME, "function", Optional.of(Settings.EARLIEST), Optional.of(8), Optional.of(5), deadLetters);
+                TOPIC,
+                NAME,
+                "function",
+                Optional.of(Settings.EARLIEST),
+                Optional.of(8),
+                Optional.of(5),
+                deadLetters,
+                Optional.empty(),
+                List.of(),
+                Duration.ZERO);
     }
 
     void subscribe() {
@@ -172,7 +181,7 @@ final class DeliveryEnvironment {
         for (long minute = 0; minute < time.toMinutes(); minute++) {
             log.passes(Duration.ofMinutes(1));
             List<SubscriptionAndPartition> starts = new ArrayList<>();
-            process.subscriptions().wakeDue(starts::add);
+            process.subscriptions().wakeDueAndMeasureLag(starts::add);
             starts.forEach(this::run);
             deliver();
         }

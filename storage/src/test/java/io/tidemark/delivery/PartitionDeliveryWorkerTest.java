@@ -188,7 +188,7 @@ final class PartitionDeliveryWorkerTest {
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
             // The check of each minute sees the lease. The retry must not wait for the end of that lease.
-            env.process.subscriptions().wakeDue(lost -> {});
+            env.process.subscriptions().wakeDueAndMeasureLag(lost -> {});
             return failed();
         });
         env.append(0, "bad");

@@ -56,7 +56,16 @@ final class SubscriptionDeletionTest {
 
         void put(String function, boolean deadLetters) {
             SubscriptionRequest request = new SubscriptionRequest(
-                    TOPIC, NAME, function, Optional.empty(), Optional.of(1), Optional.of(1), Optional.of(deadLetters));
+                    TOPIC,
+                    NAME,
+                    function,
+                    Optional.empty(),
+                    Optional.of(1),
+                    Optional.of(1),
+                    Optional.of(deadLetters),
+                    Optional.empty(),
+                    List.of(),
+                    Duration.ZERO);
             value(env.process.subscriptions().put(request, 10));
         }
 

@@ -88,11 +88,20 @@ final class SubscriptionServiceTest {
 
         value(subscriptions.put(
                 new SubscriptionRequest(
-                        TOPIC, NAME, "other", Optional.empty(), Optional.of(9), Optional.empty(), Optional.of(false)),
+                        TOPIC,
+                        NAME,
+                        "other",
+                        Optional.empty(),
+                        Optional.of(9),
+                        Optional.empty(),
+                        Optional.of(false),
+                        Optional.empty(),
+                        List.of(),
+                        Duration.ZERO),
                 1_000));
 
         Subscription changed = env.status().subscription();
-        assertThat(changed.settings()).isEqualTo(new Settings("other", Settings.EARLIEST, 9, 5));
+        assertThat(changed.settings()).isEqualTo(new Settings("other", Settings.EARLIEST, 9, 5, false));
         assertThat(changed.deadLetters()).isEmpty();
         assertThat(env.progress(0).cursor().next()).isEqualTo(1);
     }
@@ -195,7 +204,16 @@ final class SubscriptionServiceTest {
                                 && call.key().startsWith("V "),
                         () -> value(subscriptions.pause(TOPIC, NAME)));
         SubscriptionRequest request = new SubscriptionRequest(
-                TOPIC, NAME, "other", Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                TOPIC,
+                NAME,
+                "other",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Duration.ZERO);
 
         assertThat(value(env.log.process(changing).subscriptions().put(request, 10))
                         .paused())
@@ -305,7 +323,16 @@ final class SubscriptionServiceTest {
 
     private static SubscriptionRequest request(String name, Optional<Long> start) {
         return new SubscriptionRequest(
-                TOPIC, name, "function", start, Optional.empty(), Optional.empty(), Optional.of(false));
+                TOPIC,
+                name,
+                "function",
+                start,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(false),
+                Optional.empty(),
+                List.of(),
+                Duration.ZERO);
     }
 
     private long next(String name) {

@@ -33,14 +33,4 @@ final class RestoreItemsTest {
         items.put(golden.key(), TableIdItem.encode("t"), List.of());
         assertThat(TableIdItem.readAdoption(items)).isEmpty();
     }
-
-    @Test
-    void onlyTheLastRunOfThisReleaseObeysAPause() {
-        assertThat(LastMaintenanceRun.obeysPause(items)).isFalse();
-        new LastMaintenanceRun(items).replace(Instant.EPOCH);
-        assertThat(LastMaintenanceRun.obeysPause(items)).isTrue();
-        items.put(
-                LastMaintenanceRun.key(), StoredItemExample.read("last-run.txt").item(), List.of());
-        assertThat(LastMaintenanceRun.obeysPause(items)).isFalse();
-    }
 }

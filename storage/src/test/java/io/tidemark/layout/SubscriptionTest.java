@@ -22,10 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the stored items of subscriptions: {@link Subscription}, {@link SubscriptionCursor},
- * {@link DeliveryRetryTimer}.
- */
+/** Tests the stored items of subscriptions: {@link Subscription} and {@link SubscriptionCursor}. */
 final class SubscriptionTest {
     private static final TopicId TOPIC = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
     private static final SubscriptionAndPartition PARTITION =
@@ -34,7 +31,7 @@ final class SubscriptionTest {
             new TopicName("orders"),
             TOPIC,
             PARTITION.subscription(),
-            new Settings("arn:aws:lambda:eu-central-1:123456789012:function:bill", Settings.EARLIEST, 100, 5),
+            new Settings("arn:aws:lambda:eu-central-1:123456789012:function:bill", Settings.EARLIEST, 100, 5, false),
             Optional.of(new TopicName("orders.billing.dead")),
             false,
             4_711);
@@ -90,22 +87,6 @@ final class SubscriptionTest {
         assertThat(new StoredItemExample(SubscriptionCursor.key(PARTITION), first.encode()))
                 .isEqualTo(golden);
         assertThat(SubscriptionCursor.decode(golden.key(), golden.item())).isEqualTo(first);
-    }
-
-    @Test
-    void timerOfAnEarlierReleaseIsFoundWhenItIsDue() {
-        StoredItemExample golden = StoredItemExample.read("delivery-reminder.txt");
-        Instant due = Instant.ofEpochMilli(1_700_000_040_000L);
-        try (EmbeddedStore store = EmbeddedStore.inMemory()) {
-            store.items().put(golden.key(), golden.item(), List.of());
-
-            assertThat(store.items()
-                            .query(DeliveryRetryTimer.due(due.minusMillis(1), 1))
-                            .entries())
-                    .isEmpty();
-            assertThat(store.items().query(DeliveryRetryTimer.due(due, 1)).entries())
-                    .hasSize(1);
-        }
     }
 
     @Test

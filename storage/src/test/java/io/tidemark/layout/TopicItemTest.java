@@ -24,7 +24,8 @@ final class TopicItemTest {
             3,
             TopicConfig.DEFAULTS,
             Instant.ofEpochMilli(1_700_000_000_123L),
-            false));
+            false,
+            Optional.empty()));
 
     private static final TopicItem DELETING = new TopicItem(
             new Topic(
@@ -33,7 +34,8 @@ final class TopicItemTest {
                     1_000,
                     config(Map.of("cleanup.policy", "", "retention.ms", " +5 ")),
                     Instant.ofEpochMilli(1_700_000_000_456L),
-                    true),
+                    true,
+                    Optional.empty()),
             7);
 
     @Test

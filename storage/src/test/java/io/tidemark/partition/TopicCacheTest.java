@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -128,7 +129,8 @@ final class TopicCacheTest {
     }
 
     private Topic put(String name) {
-        Topic topic = new Topic(new TopicName(name), TopicId.random(random), 1, TopicConfig.DEFAULTS, now, false);
+        Topic topic = new Topic(
+                new TopicName(name), TopicId.random(random), 1, TopicConfig.DEFAULTS, now, false, Optional.empty());
         items.put(TopicItem.key(topic.name()), TopicItem.first(topic).encode(), List.of());
         return topic;
     }

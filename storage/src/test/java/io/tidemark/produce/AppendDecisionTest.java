@@ -239,7 +239,7 @@ final class AppendDecisionTest {
     static PendingBatch pending(Optional<ProducerIdAndSequence> idAndSequence, boolean transactional) {
         TopicName name = new TopicName("orders");
         TopicId id = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
-        Topic topic = new Topic(name, id, 1, TopicConfig.DEFAULTS, Instant.EPOCH, false);
+        Topic topic = new Topic(name, id, 1, TopicConfig.DEFAULTS, Instant.EPOCH, false, Optional.empty());
         PendingBatch batch = new PendingBatch(
                 new TopicPartition(name, 0),
                 new ResolvedPartition(topic, topic.partition(0)),

@@ -41,10 +41,10 @@ final class AppendRecordsTest {
 
         assertThat(answers)
                 .containsExactly(
-                        ResultOrError.of(new RecordAppendResult(3, 0, 10)),
-                        ResultOrError.of(new RecordAppendResult(1, 0, 20)),
-                        ResultOrError.of(new RecordAppendResult(3, 1, 5)),
-                        ResultOrError.of(new RecordAppendResult(3, 2, 30)));
+                        ResultOrError.of(new RecordAppendResult(3, 0, 10, false, false)),
+                        ResultOrError.of(new RecordAppendResult(1, 0, 20, false, false)),
+                        ResultOrError.of(new RecordAppendResult(3, 1, 5, false, false)),
+                        ResultOrError.of(new RecordAppendResult(3, 2, 30, false, false)));
         assertThat(env.head(3).tail()).hasSize(1);
         assertThat(values(3)).containsExactly("a", "c", "d");
         assertThat(gate.count(CallType.PUT_OBJECT)).isEqualTo(1);
@@ -170,8 +170,8 @@ final class AppendRecordsTest {
 
         assertThat(first)
                 .containsExactly(
-                        ResultOrError.of(new RecordAppendResult(2, 1, 10)),
-                        ResultOrError.of(new RecordAppendResult(2, 2, 20)));
+                        ResultOrError.of(new RecordAppendResult(2, 1, 10, false, false)),
+                        ResultOrError.of(new RecordAppendResult(2, 2, 20, false, false)));
         assertThat(env.process().produceRecords(request))
                 .containsExactly(
                         ResultOrError.of(new RecordAppendResult(2, 1, 10, true, false)),
@@ -194,7 +194,7 @@ final class AppendRecordsTest {
         List<ResultOrError<RecordAppendResult>> answers = produce(to(5, "a", 10), to(4, "b", 20), to(-1, "c", 30));
 
         assertRefused(answers.get(0), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(answers.get(1)).isEqualTo(ResultOrError.of(new RecordAppendResult(4, 0, 20)));
+        assertThat(answers.get(1)).isEqualTo(ResultOrError.of(new RecordAppendResult(4, 0, 20, false, false)));
         assertRefused(answers.get(2), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
@@ -220,7 +220,7 @@ final class AppendRecordsTest {
         List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                 new TopicName("stamped"), List.of(to(0, "a", 10)), Optional.empty(), Optional.empty()));
 
-        assertThat(answers).containsExactly(ResultOrError.of(new RecordAppendResult(0, 0, START_MS)));
+        assertThat(answers).containsExactly(ResultOrError.of(new RecordAppendResult(0, 0, START_MS, false, false)));
     }
 
     @Test

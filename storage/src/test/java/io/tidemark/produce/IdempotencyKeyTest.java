@@ -124,7 +124,7 @@ final class IdempotencyKeyTest {
         FaultInjector lossy = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, FaultInjector.Loss.LOST_REPLY);
 
         assertThat(env.process(lossy).produceRecords(requestTo("0")))
-                .containsExactly(ResultOrError.of(new RecordAppendResult(0, 0, START_MS)));
+                .containsExactly(ResultOrError.of(new RecordAppendResult(0, 0, START_MS, false, false)));
         assertThat(lossy.triggered()).isTrue();
     }
 

@@ -13,12 +13,10 @@ import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction;
-import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.queuefunction.FunctionEnvironment.Invocation;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TopicEnvironment;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -153,12 +151,6 @@ final class FunctionRunTest {
 
         assertThat(env.callSeconds()).containsExactly(0L, 10L, 60L, 120L, 240L);
         assertThat(env.runs.stream().mapToLong(Duration::toSeconds).sum()).isEqualTo(10);
-        assertThat(env.log
-                        .items()
-                        .query(DeliveryRetryTimer.due(Instant.ofEpochMilli(Long.MAX_VALUE / 2), 10))
-                        .entries())
-                .as("release 0.5.0 fails on a timer that is not a subscription's")
-                .isEmpty();
     }
 
     @Test

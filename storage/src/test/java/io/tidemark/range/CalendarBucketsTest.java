@@ -58,7 +58,7 @@ class CalendarBucketsTest {
     void countGoesOnOverPagesOnlyInItsOwnZone() {
         log.append(0, 1, LongStream.range(0, 90).map(day -> day * DAY_MS).toArray());
         TimeRange times = TimeRange.between(DAY_MS, 80 * DAY_MS);
-        Histogram page = new Histogram(List.of());
+        Histogram page = new Histogram(List.of(), Optional.empty(), Uncompared.NONE);
         int pages = 0;
         do {
             Optional<String> token = page.nextToken();

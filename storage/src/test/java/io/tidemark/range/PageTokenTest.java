@@ -23,7 +23,8 @@ class PageTokenTest {
     @Test
     void releasedTokenFitsItsQueryAlsoWithASecondSpelling() {
         Topic any = new TestEnvironment(1).create("orders", 3, Map.of());
-        Topic topic = new Topic(any.name(), new TopicId(new UUID(1, 2)), 3, any.config(), Instant.EPOCH, false);
+        Topic topic = new Topic(
+                any.name(), new TopicId(new UUID(1, 2)), 3, any.config(), Instant.EPOCH, false, Optional.empty());
         RangeQuery query = new RangeQuery(
                 new RangeSelection(topic.name(), Set.of(), TimeRange.between(20, 90), IsolationLevel.READ_COMMITTED),
                 Optional.of(Bytes.utf8("a+b")),

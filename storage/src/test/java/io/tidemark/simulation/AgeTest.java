@@ -141,7 +141,10 @@ final class AgeTest {
                                 Optional.of(Subscription.Settings.EARLIEST),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.empty()),
+                                Optional.empty(),
+                                Optional.empty(),
+                                List.of(),
+                                Duration.ZERO),
                         1_000));
         Map<String, Double> young = live(YOUNG_DAYS);
 
@@ -238,7 +241,7 @@ final class AgeTest {
 
     private void deliver() {
         List<SubscriptionAndPartition> starts = new ArrayList<>();
-        log.subscriptions().wakeDue(starts::add);
+        log.subscriptions().wakeDueAndMeasureLag(starts::add);
         log.subscriptions()
                 .wake(
                         List.of(value(log.topics().describe(new TopicName("slow")))

@@ -57,6 +57,7 @@ final class TopicPurgePlanTest {
         TopicId id = state.equals("other") ? OTHER : ID;
         return state.equals("none")
                 ? Optional.empty()
-                : Optional.of(new Topic(NAME, id, 3, TopicConfig.DEFAULTS, WRITTEN_AT, state.equals("deleting")));
+                : Optional.of(new Topic(
+                        NAME, id, 3, TopicConfig.DEFAULTS, WRITTEN_AT, state.equals("deleting"), Optional.empty()));
     }
 }

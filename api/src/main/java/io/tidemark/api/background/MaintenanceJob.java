@@ -40,11 +40,6 @@ public final class MaintenanceJob implements Job {
     private static final String HELPER = "helper";
     private static final String DEADLINE = "deadline_ms";
 
-    /** Deprecated names. Both ask for a small head, and one step keeps it small. */
-    private static final Map<String, MaintenanceStepName> OTHER_STEP_NAMES = Map.of(
-            "drop-attempts", MaintenanceStepName.OFFLOAD_PRODUCERS,
-            "drop-producers", MaintenanceStepName.OFFLOAD_PRODUCERS);
-
     private static final System.Logger LOG = System.getLogger(MaintenanceJob.class.getName());
 
     private final HandlerDependencies service;
@@ -107,7 +102,7 @@ public final class MaintenanceJob implements Job {
         if (isIdle(report)) {
             invocation.setIdle();
         }
-        Map<String, Object> answer = toJson(report, texts(event, "steps"));
+        Map<String, Object> answer = toJson(report);
         warning.ifPresent(text -> answer.put("warning", text));
         if (!report.failed().isEmpty()) {
             throw new IncompleteMaintenanceException(
@@ -148,7 +143,6 @@ public final class MaintenanceJob implements Job {
 
     private static MaintenanceStepName step(String name) {
         return MaintenanceStepName.parse(name)
-                .or(() -> Optional.ofNullable(OTHER_STEP_NAMES.get(name)))
                 .orElseThrow(() -> new IllegalArgumentException("There is no maintenance step \"" + name
                         + "\"; the steps are "
                         + Arrays.stream(MaintenanceStepName.values())
@@ -177,12 +171,11 @@ public final class MaintenanceJob implements Job {
         throw new IllegalArgumentException("\"" + name + "\" must be a list of names.");
     }
 
-    private static Map<String, Object> toJson(MaintenanceReport report, List<String> namedSteps) {
+    private static Map<String, Object> toJson(MaintenanceReport report) {
         Map<String, Integer> done = new LinkedHashMap<>();
         for (MaintenanceStepName step : MaintenanceStepName.values()) {
             done.put(step.text(), report.done().getOrDefault(step, 0));
         }
-        namedSteps.forEach(name -> done.putIfAbsent(name, report.done().getOrDefault(step(name), 0)));
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("partitions_visited", report.partitionsVisited());
         answer.put("partitions_left_due", report.leftDue());

@@ -25,14 +25,12 @@ public final class HttpErrorException extends RuntimeException {
         return new HttpErrorException(new HttpError(40000, message, Optional.empty(), Map.of(), fields));
     }
 
-    /** Clients up to 0.7.0 match the end of the message. */
     public static HttpErrorException tooMany(String excess) {
         return badRequest(
                 excess + ": send the rest in another request.",
                 Map.of("error_name", ErrorName.TOO_MANY_RECORDS.name()));
     }
 
-    /** Clients up to 0.7.0 match the words before the field. */
     public static HttpErrorException unknownField(String where, String field, List<String> known) {
         return badRequest(
                 where + " has the unknown field \"" + field + "\": allowed are " + String.join(", ", known) + ".",

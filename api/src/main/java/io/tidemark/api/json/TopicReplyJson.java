@@ -151,8 +151,7 @@ public final class TopicReplyJson {
                 .put("is_read_only", false)
                 .put("is_sensitive", false)
                 .put("source", config.source().name())
-                .put("has_effect", config.hasEffect())
-                .put("is_heeded", config.hasEffect());
+                .put("has_effect", config.hasEffect());
         ArrayNode synonyms = json.putArray("synonyms");
         if (!config.isDefault()) {
             putSynonym(synonyms, config);

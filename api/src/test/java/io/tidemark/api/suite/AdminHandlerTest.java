@@ -227,17 +227,6 @@ abstract class AdminHandlerTest {
     }
 
     @Test
-    void isHeededEqualsHasEffectInEveryConfig() {
-        api.post(TOPICS, "{\"topic_name\":\"heeded\"}");
-
-        JsonNode configs = api.get(TOPICS + "/heeded/configs").json();
-
-        assertThat(configs.findValuesAsText("is_heeded"))
-                .contains("true", "false")
-                .isEqualTo(configs.findValuesAsText("has_effect"));
-    }
-
-    @Test
     void topicHasItsReplicationFactorAndOnRequestItsOperations() {
         api.post(TOPICS, "{\"topic_name\":\"three\",\"replication_factor\":3}");
 

@@ -62,7 +62,7 @@ abstract class TimeRangeRoutesTest {
                 + first.path("next_page_token").asText();
 
         assertThat(timestamps(api.get(next + "&ignore_case=true").json())).isEqualTo("20 30");
-        assertThat(api.get(next).json().path("message").asText()).contains("The page token");
+        assertThat(api.get(next).json().path("error_name").asText()).isEqualTo("PAGE_TOKEN_REFUSED");
     }
 
     @Test

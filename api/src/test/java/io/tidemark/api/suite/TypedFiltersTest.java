@@ -266,7 +266,7 @@ abstract class TypedFiltersTest {
         };
         SubscriptionService subscriptions = api.tidemark().subscriptions();
         List<SubscriptionAndPartition> due = new ArrayList<>();
-        subscriptions.wakeDue(due::add);
+        subscriptions.wakeDueAndMeasureLag(due::add);
         due.forEach(partition -> subscriptions.deliver(partition, function, RequestDeadline.NONE));
         return offsets.toString();
     }

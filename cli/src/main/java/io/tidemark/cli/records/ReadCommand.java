@@ -11,6 +11,7 @@ import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.record.ErrorName;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -205,11 +206,9 @@ public final class ReadCommand implements Runnable {
         try {
             read(place.range(), printer, /* needsRange= */ true, Optional.of(place));
         } catch (ApiRefusal e) {
-            String advice = "Leave it out to start again.";
-            String message = String.valueOf(e.getMessage());
-            throw message.contains("page token")
-                    ? new CommandFailure(message.replace(advice, "").strip() + " That token is in " + place.name()
-                            + ". Delete this file to start again.")
+            throw e.body().path("error_name").asText().equals(ErrorName.PAGE_TOKEN_REFUSED.name())
+                    ? new CommandFailure(
+                            e.getMessage() + " That token is in " + place.name() + ". Delete this file to start again.")
                     : e;
         } catch (ApiOutage e) {
             throw place.hasPrinted()

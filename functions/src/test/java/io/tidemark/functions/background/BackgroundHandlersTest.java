@@ -91,7 +91,10 @@ class BackgroundHandlersTest {
                                 Optional.of(Settings.EARLIEST),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.empty()),
+                                Optional.empty(),
+                                Optional.empty(),
+                                List.of(),
+                                Duration.ZERO),
                         10));
         NewRecord tea = new NewRecord(clock.millis(), Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
         tidemark.produceRecords(new ProduceRecordsRequest(

@@ -196,7 +196,9 @@ final class DecodedDeliveryTest {
                 Optional.empty(),
                 Optional.of(1),
                 Optional.empty(),
-                Optional.of(decodes));
+                Optional.of(decodes),
+                List.of(),
+                Duration.ZERO);
     }
 
     private void append(Bytes... values) {
@@ -211,7 +213,7 @@ final class DecodedDeliveryTest {
 
     private void deliver() {
         List<SubscriptionAndPartition> due = new ArrayList<>();
-        env.process.subscriptions().wakeDue(due::add);
+        env.process.subscriptions().wakeDueAndMeasureLag(due::add);
         SubscriberInvoker function = (name, records) -> {
             calls.add(records);
             return answer;

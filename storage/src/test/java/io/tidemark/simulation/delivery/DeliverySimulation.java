@@ -131,7 +131,7 @@ final class DeliverySimulation {
             assertThat(minutes).as("minutes of delivery: %s", status(process)).isLessThan(MAX_MINUTES);
             env.passes(Duration.ofMinutes(1));
             List<SubscriptionAndPartition> starts = new ArrayList<>();
-            process.subscriptions().wakeDue(starts::add);
+            process.subscriptions().wakeDueAndMeasureLag(starts::add);
             starts.forEach(start -> process.subscriptions()
                     .deliver(start, (name, records) -> function.handle(records), RequestDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {

@@ -35,7 +35,7 @@ record DeliveryStarterActor(
                 case 0 -> {
                     clock.advance(Duration.ofSeconds(random.nextInt(10) == 0 ? 400 : random.nextInt(60)));
                     attempt(() -> process.ask(log -> {
-                        log.subscriptions().wakeDue(starts::add);
+                        log.subscriptions().wakeDueAndMeasureLag(starts::add);
                         return true;
                     }));
                 }

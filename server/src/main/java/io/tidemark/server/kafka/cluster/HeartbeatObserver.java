@@ -19,9 +19,6 @@ final class HeartbeatObserver {
     /** The registration of a dead server is deleted after this time. */
     static final Duration FORGOTTEN = Duration.ofMinutes(5);
 
-    /** The same for a server that would not register again. It may only be cut off from the table. */
-    static final Duration FORGOTTEN_WITHOUT_REJOIN = Duration.ofDays(1);
-
     private Map<String, Observed> byIncarnation = Map.of();
     private boolean isFirstRead = true;
 
@@ -59,8 +56,7 @@ final class HeartbeatObserver {
         return new Verdict(
                 select(each -> each.hasShownLife() && !each.isSilentFor(DEAD, nowNanos)),
                 select(each -> !each.hasShownLife() && !each.isSilentFor(DEAD, nowNanos)),
-                select(each ->
-                        each.isSilentFor(each.server().rejoins() ? FORGOTTEN : FORGOTTEN_WITHOUT_REJOIN, nowNanos)));
+                select(each -> each.isSilentFor(FORGOTTEN, nowNanos)));
     }
 
     private List<Server> select(Predicate<Observed> condition) {

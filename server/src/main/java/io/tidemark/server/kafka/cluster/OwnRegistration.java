@@ -57,7 +57,7 @@ final class OwnRegistration {
         this.portCheck = portCheck;
         this.nanoTime = nanoTime;
         this.entry = new Server(
-                address.id(), address.host(), address.port(), incarnationId, 0, true, Optional.empty(), address.rack());
+                address.id(), address.host(), address.port(), incarnationId, 0, Optional.empty(), address.rack());
     }
 
     void join() {

@@ -42,14 +42,11 @@ final class HeartbeatObserverTest {
     }
 
     @Test
-    void deadServerIsForgottenAfterFiveMinutesOrAfterADayIfItWouldNotRejoin() {
-        Server older = new Server(2, "host", 2, "older", 7, false, Optional.empty(), Optional.empty());
-        at(0, server(1, 7), older);
+    void deadServerIsForgottenAfterFiveMinutes() {
+        at(0, server(1, 7));
 
-        assertThat(at(299, server(1, 7), older).forgotten()).isEmpty();
-        assertThat(at(300, server(1, 7), older).forgotten()).containsExactly(server(1, 7));
-        assertThat(at(86_399, older).forgotten()).isEmpty();
-        assertThat(at(86_400, older).forgotten()).containsExactly(older);
+        assertThat(at(299, server(1, 7)).forgotten()).isEmpty();
+        assertThat(at(300, server(1, 7)).forgotten()).containsExactly(server(1, 7));
     }
 
     private Verdict at(long second, Server... registered) {
@@ -57,6 +54,6 @@ final class HeartbeatObserverTest {
     }
 
     private static Server server(int id, long heartbeats) {
-        return new Server(id, "host", id, "process " + id, heartbeats, true, Optional.empty(), Optional.empty());
+        return new Server(id, "host", id, "process " + id, heartbeats, Optional.empty(), Optional.empty());
     }
 }

@@ -108,13 +108,12 @@ final class OwnRegistrationTest {
     }
 
     @Test
-    void onlyARegistrationOfThisReleasePromisesToRejoin() {
-        ServerRegistrationItem older = new ServerRegistrationItem(
-                2, "older", 9092, "older", 0, false, Optional.empty(), Optional.empty(), Optional.empty());
-        assertThat(older.encode().attribute("rejoins")).isEmpty();
-        store.items().put(ServerRegistrationItem.key(2), older.encode(), List.of());
-
-        assertThat(registry.all()).extracting(Server::rejoins).containsExactly(true, false);
+    void storedRegistrationPromisesToRejoin() {
+        assertThat(store.items()
+                        .get(ServerRegistrationItem.key(1))
+                        .orElseThrow()
+                        .attribute("rejoins"))
+                .isPresent();
     }
 
     @Test

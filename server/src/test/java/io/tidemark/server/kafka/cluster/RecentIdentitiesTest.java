@@ -13,7 +13,7 @@ class RecentIdentitiesTest {
     void identityIsForgottenSomeTimeAfterItsServerWasLastSeen() {
         Identity identity = new Identity("login", "certificate");
         List<Server> registered =
-                List.of(new Server(1, "host", 9092, "process", 0, true, Optional.of(identity), Optional.empty()));
+                List.of(new Server(1, "host", 9092, "process", 0, Optional.of(identity), Optional.empty()));
         long kept = RecentIdentities.KEPT.toNanos();
         RecentIdentities recent = new RecentIdentities();
 

@@ -8,6 +8,7 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.ItemStore;
+import io.tidemark.topic.TopicDefaults;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,9 @@ final class CoordinatorMetadataUpdaterTest {
         TestEnvironment env = new TestEnvironment(1);
         ItemStore items = env.items(calls);
         CoordinatorMetadataUpdater updater = new CoordinatorMetadataUpdater(
-                new TopicAdmin(items, env.environment(), new TopicCache(items, env.clock())), null, () -> 0);
+                new TopicAdmin(items, env.environment(), new TopicCache(items, env.clock()), TopicDefaults.KAFKA),
+                null,
+                () -> 0);
         List<Thread> callers =
                 Stream.generate(() -> new Thread(updater::refresh)).limit(20).toList();
         calls.beforeCall(

@@ -7,6 +7,7 @@ import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,8 @@ final class OffsetRecordsTest {
                 1,
                 TopicConfig.DEFAULTS,
                 Instant.ofEpochMilli(1_000),
-                false);
+                false,
+                Optional.empty());
 
         assertThat(OffsetRecords.isFor(topic, new OffsetCommitValue().setCommitTimestamp(999)))
                 .isFalse();
