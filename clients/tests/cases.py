@@ -18,7 +18,7 @@ from collections import Counter
 import model
 import rig
 from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, THROTTLE, Tunnel, unreliable
-from rig import COMMANDS, DRIVERS, HOST, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
+from rig import COMMANDS, DRIVERS, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
 
 tearDownModule = rig.tearDownModule
 Model = model.Model
@@ -261,7 +261,6 @@ class OwnKey(Case):
         self.assertEqual(self.write_job(count=40, size=400, batch_bytes=2000), {"result": 40})
         self.assert_all_stored(40)
 
-    @only_on("server", "functions")
     def test_records_of_a_source_that_broke_are_not_called_refused(self):
         for limit in 1 << 20, 2000:
             self.topic += "-2"
@@ -273,7 +272,6 @@ class OwnKey(Case):
             self.assertEqual((answer["refused"], answer["unknown"]), ([], list(range(10))))
             self.assert_all_stored(4)
 
-    @only_on("server", "functions")
     def test_record_in_an_earlier_version_of_its_schema_is_not_called_refused(self):
         self.create()
         self.register({"name": "n", "type": "int"})
@@ -284,7 +282,6 @@ class OwnKey(Case):
 
         self.assertEqual(self.fails("earlier version", "write", **job)["unknown"], [0])
 
-    @only_on("server", "functions")
     def test_other_content_is_an_error(self):
         self.create()
         self.do("write", record={"value": text("a")}, idempotency_key="k")
@@ -293,37 +290,21 @@ class OwnKey(Case):
             self.fails("not stored", "write", record={"value": text("b")}, idempotency_key="k")["refused"], [0]
         )
 
-    @only_on("server", "functions")
-    def test_errors_are_known_by_their_name_alone_and_by_their_sentence_alone(self):
-        for field in b"message", b"error_name":
-            self.proxy.change_answer = lambda body, field=field: body.replace(b'"%b":' % field, b'"hidden":')
-            self.topic += "-2"
-            self.create(max_message_bytes=2000)
+    def test_errors_are_known_by_their_name_alone(self):
+        self.proxy.change_answer = lambda body: body.replace(b'"message":', b'"hidden":')
+        self.create(max_message_bytes=2000)
 
-            self.assertEqual(self.attempt("write_all", idempotency_key="halved", count=9, size=400), {"result": 9})
-            self.assertEqual(self.write_job(count=2, size=400), {"result": 2})
-            for job, is_reused in ({"count": 3, "size": 400}, True), ({"count": 2, "size": 3000}, False):
-                answer = self.write_job(**job)
-                self.assertEqual((answer["refused"], answer["reused"]), ([], is_reused))
-
-    @only_on("server")
-    def test_unknown_field_is_known_by_its_name_alone(self):
-        def misspell(request):
-            request.body = request.body.replace(b"exact_key", b"later_key")
-            return PASS
-
-        self.create()
-        self.proxy.fate = misspell
-        self.proxy.change_answer = lambda body: body.replace(b'"field":"later_key"', b'"field":"exact_key"')
-
-        self.fails("needs a server of release 0.8.0", "read", query={"exact_key": "a"})
+        self.assertEqual(self.attempt("write_all", idempotency_key="halved", count=9, size=400), {"result": 9})
+        self.assertEqual(self.write_job(count=2, size=400), {"result": 2})
+        for job, is_reused in ({"count": 3, "size": 400}, True), ({"count": 2, "size": 3000}, False):
+            answer = self.write_job(**job)
+            self.assertEqual((answer["refused"], answer["reused"]), ([], is_reused))
 
 
 def keyed(key, value="v", **others):
     return {"key": text(key), "value": text(value), **others}
 
 
-@only_on("server", "functions")
 class ScrollBack(Case):
     def back(self, cursor=None, query=None, **job):
         """Returns the values, then what was lost, and the cursor."""
@@ -399,7 +380,6 @@ class ScrollBack(Case):
             query = {"newest_first": True, "cursor": cursor}
             for do in "read", "follow":
                 self.fails("goes backwards", do, take=1, query={"cursor": cursor})
-            self.fails("damaged", "follow", language=f"old_{self.language}", take=1, query={"cursor": cursor})
             self.fails("not for this key", "read", query={**query, "key": "b"})
             self.fails("has not seen the newest", "write_unless", query=query, record=keyed("a"))
 
@@ -428,19 +408,7 @@ class ScrollBack(Case):
 
         self.assertEqual(values + self.back(cursor)[0], [*"cadb"])
 
-    def test_server_that_names_no_ends_gives_all_records_but_no_cursor(self):
-        self.create(partitions=2)
-        self.write_in_one_millisecond("abcd", 2)
-        body = {"order": "newest", "limit": 1, "isolation_level": "read_committed"}
-        page = self.directly("POST", f"/topics/{self.topic}/records:read", body)
-        del page["end_offsets"], page["topic_id"], page["page_token"]
-        self.proxy.fate = lambda request: PASS if b"page_token" in request.body else (200, page, {})
 
-        self.assertEqual(self.texts(url=self.proxy.url, query={"newest_first": True}), [*"cadb"])
-        self.fails("release 0.7.0", "read", with_cursor=True, take=1, query={"newest_first": True})
-
-
-@only_on("server", "functions")
 class Conditions(Case):
     def setUp(self):
         super().setUp()
@@ -618,23 +586,6 @@ class Conditions(Case):
         self.assertEqual(len(self.texts()), 3)
 
 
-@only_on("release")
-class ConditionsOnAnEarlierRelease(Case):
-    def test_read_by_exact_key_names_the_release(self):
-        self.create()
-
-        for do in "read", "follow":
-            self.fails("needs a server of release 0.8.0", do, query={"exact_key": "a"})
-
-    def test_write_fails_and_stores_nothing(self):
-        self.create()
-
-        for job in {"version": -1}, {"query": {"partition": 0}}:
-            answer = self.fails("needs a server of release 0.7.0", "write_unless", record=keyed("a"), **job)
-
-            self.assertEqual((answer["refused"], answer["conflict"], self.texts()), ([0], None, []))
-
-
 class Values(Case):
     def round_trip(self, values, form):
         self.topic += "-2"
@@ -729,7 +680,6 @@ class Amounts(Case):
     def search(self, **more: str) -> dict[str, object]:
         return {"filters": [{"value": [{"compare": [">", 750]}]}], **more}
 
-    @only_on("server", "functions")
     def test_uncompared_records_give_one_warning_that_offers_the_mark(self):
         self.create()
         self.write("800,50", "900", "1.200,00", "")
@@ -738,12 +688,6 @@ class Amounts(Case):
         self.assertEqual(self.texts(query=self.search(decimal_mark="comma")), ["800,50", "900", "1.200,00"])
         self.assertRegex(self.warnings("read", query=self.search()), "(?i)2 so far.*800,50.*decimal_?mark")
         self.assertEqual(self.warnings("read", query=self.search()), "")
-
-    @only_on("release")
-    def test_decimal_mark_names_the_release(self):
-        self.create()
-
-        self.fails("needs a server of release 0.9.0", "read", query={"decimal_mark": "comma"})
 
 
 class Reading(Case):
@@ -764,7 +708,6 @@ class Reading(Case):
         for start in "2026-05-20 16:00", "16:30", "yesterday", "2026-02-30", "-1 fortnight", "1969-12-31", "":
             self.fails("not a clear time", "read", query={"start": start})
 
-    @only_on("server", "functions")
     def test_newest_first_gives_all_pages_of_the_full_size(self):
         self.create()
         self.do("write_all", url=URL, count=20, size=900_000)
@@ -816,7 +759,6 @@ class Reading(Case):
         self.assertEqual((self.texts(), self.handled()), (["sound"], ["sound"]))
         self.assertEqual(self.texts(query={"read_committed": False}), ["aborted", "sound"])
 
-    @only_on("server", "functions")
     def test_read_says_what_an_open_transaction_holds_back_and_does_not_warn(self):
         self.create()
         self.write("sound")
@@ -850,7 +792,7 @@ class Reading(Case):
         forms = [request.headers.get("accept") == "application/octet-stream" for request in self.proxy.requests]
         self.assertEqual(forms[:3], [False, False, self.language != "python"])
 
-    def test_cursor_of_the_first_clients_goes_on_and_at_the_end_costs_one_request(self):
+    def test_cursor_of_the_last_release_goes_on_and_at_the_end_costs_one_request(self):
         self.create()
         self.write(*"abcde")
         cursor = self.do("follow", language=f"old_{self.language}", take=3)[-1]["cursor"]
@@ -864,7 +806,6 @@ class Reading(Case):
         self.fails("damaged", "follow", query={"cursor": cursor[:40]})
         self.fails("is for the topic", "follow", topic="other", query={"cursor": cursor})
 
-    @only_on("server", "functions")
     def test_cursor_of_another_key_or_of_none_is_refused(self):
         self.create()
         self.do("write_all", records=2 * [keyed("ann"), keyed("bob"), keyed("")])
@@ -875,7 +816,6 @@ class Reading(Case):
             for do, other in itertools.product(["read", "follow"], [each for each in queries[1:] if each != own]):
                 self.fails("not for this key", do, take=1, query={**other, "cursor": cursor})
 
-    @only_on("server", "functions")
     def test_cursor_inside_a_page_that_a_restore_has_shortened_is_refused(self):
         self.create()
         _, cursor = self.do("read", with_cursor=True)
@@ -918,6 +858,15 @@ class Reading(Case):
 
             self.assertEqual(follower.answer(), {"result": [[0, None, "new"]]})
             self.assertLess(len(self.proxy.requests) - before, 30)
+
+    def test_first_page_of_a_follower_is_a_full_one_and_its_cursors_hold(self):
+        self.create()
+        self.write(*"abc")
+
+        found = self.do("follow", take=3)
+
+        self.assertEqual(len(self.proxy.requests), 1)
+        self.assertEqual(self.texts("follow", take=2, query={"cursor": found[0]["cursor"]}), [*"bc"])
 
     def test_follow_from_latest_gets_what_is_written_before_its_loop(self):
         self.create()
@@ -1131,7 +1080,6 @@ class Splits(WithSplits):
         for damaged in "", split[:40], cursor, "bnVsbA":
             self.fails("split is damaged", "read", query={"split": damaged})
         self.fails("cursor is damaged", "read", query={"cursor": split})
-        self.fails("cursor is damaged", "read", language=f"chain_{self.language}", query={"cursor": split})
         self.fails("is for the topic", "read", topic="other", query={"split": split})
         self.assertEqual(self.proxy.requests, [])
 
@@ -1183,28 +1131,12 @@ class Splits(WithSplits):
             self.fails("is of a split", "write_unless", query={"split": split}, record=keyed("a"))
 
 
-class BeforeSplits(WithSplits):
-    @only_on("chain", "release")
-    def test_earlier_release_gives_one_split_that_is_the_whole_read(self):
-        self.create(partitions=2)
-        self.write_rows(8, 2)
-        queries = [{}, {"start": at(2), "end": at(7)}, {"search": "tea"}]
-        # The oldest release refuses these reads, with or without splits.
-        if HOST != "release":
-            queries += [{"start": at(2), "end": at(7), "newest_first": True}, {"key": "k1"}]
-
-        for query in queries:
-            plan = self.do("splits", query=query)
-            self.proxy.fate = self.shrink
-
-            self.assertEqual((plan["max_parallel"], len(plan["texts"])), (1, 1))
-            self.assertEqual(self.rows_of(plan["texts"] * len(LANGUAGES)), self.rows(query, url=URL) * len(LANGUAGES))
-
-    @only_on("server", "chain")
-    def test_cursor_passes_back_and_forth_between_these_clients_and_those_without_splits(self):
+@only_on("server", "release")
+class CursorsOverAnUpgrade(WithSplits):
+    def test_cursor_passes_back_and_forth_between_these_clients_and_those_of_the_last_release(self):
         self.create(partitions=2)
         self.write_rows(16, 2)
-        clients = [age + language for language in LANGUAGES for age in ("chain_", "")]
+        clients = [age + language for language in LANGUAGES for age in ("old_", "")]
 
         for query in {}, {"search": "tea"}, {"newest_first": True}, {"search": "tea", "newest_first": True}:
             found, cursor = [], None
@@ -1218,9 +1150,9 @@ class BeforeSplits(WithSplits):
             self.assertEqual(found, self.rows(query), query)
 
 
-@only_on("server", "chain")
+@only_on("server")
 @unittest.skipUnless("java" in LANGUAGES, "only the Java client merges splits")
-class MergedBeforeSplits(WithSplits):
+class MergedSplits(WithSplits):
     def write_transactions(self):
         """A marker follows each match, so a split can end at an offset that has no record."""
         for n in range(8):
@@ -1247,13 +1179,12 @@ class MergedBeforeSplits(WithSplits):
                 saved = json.loads(urlsafe_b64decode(cursor + "=="))
                 seen |= {(int(partition), offset) for partition, offset in saved.get("back", saved)["seen"].items()}
 
-                for language in self.language, f"chain_{self.language}":
+                for language in self.language, f"old_{self.language}":
                     rest = self.do("read", url=URL, language=language, query={**order, "cursor": cursor})
                     self.assertEqual([{**each, "cursor": None} for each in found] + rest, whole, (language, count))
 
-            if HOST == "server":
-                self.assertTrue(any(offset % 3 == 2 for _, offset in seen - matches), f"no marker is among {seen}")
-        self.assertEqual(any("split_bytes" in body for body in self.bodies()), HOST == "server")
+            self.assertTrue(any(offset % 3 == 2 for _, offset in seen - matches), f"no marker is among {seen}")
+        self.assertTrue(any("split_bytes" in body for body in self.bodies()))
 
 
 class Tour(Case):
@@ -1271,10 +1202,7 @@ class Tour(Case):
         self.assertEqual((self.texts(), self.handled()), (["a:b,c", "d"], ["a:b,c", "d"]))
         parts = [self.texts(query={"split": each}) for each in self.do("splits", query={"search": "a:b"})["texts"]]
         self.assertEqual(parts, [["a:b,c"]])
-        if HOST != "release":
-            self.assertEqual(
-                self.do("write_unless", query={"key": "a"}, meanwhile=[keyed("b")], record=keyed("a")), [0, 3]
-            )
+        self.assertEqual(self.do("write_unless", query={"key": "a"}, meanwhile=[keyed("b")], record=keyed("a")), [0, 3])
 
 
 class Errors(Case):
@@ -1402,11 +1330,10 @@ class Queues(Case):
         self.assertEqual(
             (self.handled(), queue["lag"], queue["dead_letter_topic"]), ([*"abcde"], 0, f"dlq.{self.topic}")
         )
-        self.assertEqual(queue.get("retry_backoff_ms"), None if HOST == "release" else 10_000)
+        self.assertEqual(queue["retry_backoff_ms"], 10_000)
         routes = Counter(request.path.rpartition(":")[2] for request in self.proxy.requests)
         self.assertEqual((routes["receive"], routes["acknowledge"]), (6, 1))
 
-    @only_on("server", "functions")
     def test_work_warns_once_if_the_group_sets_no_wait(self):
         self.create()
         self.write(*"abc")
@@ -1427,8 +1354,7 @@ class Queues(Case):
 
         self.assertEqual(self.queue()["lag"], 1)
         (letter,) = self.do("read", topic=f"dlq.{self.topic}")
-        if HOST != "release":
-            self.assertIn(["__dlq.errors.message", base64("it is refused")], letter["headers"])
+        self.assertIn(["__dlq.errors.message", base64("it is refused")], letter["headers"])
         self.calls.write_text("")
         self.work(letters=True, stop_after=1)
         self.assertEqual(self.handled(), ["reject"])

@@ -16,11 +16,9 @@ from proxy import Proxy
 URL = os.environ["TIDEMARK_URL"]
 HOST = os.environ["CASES_HOST"]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
-# "old_python" is the client of release 0.6.0, and "chain_python" that of 0.9.0, the last one without splits.
+# "old_python" is the client of the last release. The host "release" is its server.
 COMMANDS = {
-    age + each: shlex.split(os.environ[f"CASES_{age}{each}".upper()])
-    for each in LANGUAGES
-    for age in ("", "old_", "chain_")
+    age + each: shlex.split(os.environ[f"CASES_{age}{each}".upper()]) for each in LANGUAGES for age in ("", "old_")
 }
 PATIENCE_S = 300
 

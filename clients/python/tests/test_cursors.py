@@ -1,5 +1,4 @@
 import threading
-from itertools import islice
 
 import pytest
 from conftest import PATIENCE_S, fields, page
@@ -21,12 +20,11 @@ def test_latest_is_fixed_at_the_call(api, topic):
 
 
 def test_cursor_inside_a_page_skips_what_was_seen(api, topic):
-    second = page(fields(1), fields(2), token="c")
-    api.answers += [page(fields(0), token="b"), second, second]
-    cursor = list(islice(topic.follow(search="v"), 2))[-1].cursor
+    api.answers += 2 * [page(fields(1), fields(2), token="c", page_token="b")]
+    cursor = next(topic.follow(search="v")).cursor
 
     assert next(topic.follow(cursor=cursor)).offset == 2
-    assert (tokens(api), api.requests[-1].documents[0]["search"]) == ([None, "b", "b"], "v")
+    assert (tokens(api), api.requests[-1].documents[0]["search"]) == ([None, "b"], "v")
 
 
 def test_read_ends_when_it_has_caught_up_and_goes_on_from_its_cursor(api, topic):

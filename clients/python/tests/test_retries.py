@@ -7,14 +7,8 @@ import pytest
 from tidemark import Tidemark, TidemarkError, WriteError
 
 
-def too_large(count, message):
-    return [{"error_code": 41300, "kafka_error": "MESSAGE_TOO_LARGE", "message": message}] * count
-
-
-def too_many(count, end):
-    return too_large(
-        count, f"Only the first 1 of the {count} records fit into one batch; max.message.bytes is 100.{end}"
-    )
+def too_large(name):
+    return [{"error_code": 41300, "error_name": name}] * 2
 
 
 @pytest.mark.parametrize(("error", "requests"), [({"error_code": 50300}, 2), ({"message": "Service Unavailable"}, 1)])
@@ -41,19 +35,18 @@ def test_copies_of_a_producer_send_different_keys(api, topic, monkeypatch):
     assert len(set(api.keys())) == 3
 
 
-@pytest.mark.parametrize(("end", "value"), [(" Each fits alone.", "x" * 200), (" Send fewer.", "x")])
-def test_own_key_halves_records_that_fit_alone(api, topic, end, value):
-    api.answers.append(too_many(2, end))
+@pytest.mark.parametrize("answer", [too_large("TOO_MANY_RECORDS"), (413, {"message": "Request Too Long"})])
+def test_own_key_halves_records_that_fit_alone(api, topic, answer):
+    api.answers.append(answer)
 
-    assert topic.write_all(["a", value], idempotency_key="job") == 2
+    assert topic.write_all(["a", "b"], idempotency_key="job") == 2
     assert api.keys()[:2] == ["job-1", "job-2"]
 
 
 @pytest.mark.parametrize(
     "answer",
     [
-        too_large(2, "Record 2 of the 2 for partition 0 is too large"),
-        too_many(2, " Send fewer."),
+        too_large("TOO_LARGE"),
         [{"error_code": 42200, "kafka_error": "INVALID_RECORD"}] * 2,
         (400, {"error_code": 40000, "message": "Record 2: value: data does not fit"}),
     ],

@@ -4,7 +4,7 @@ import { basisOf, type Condition } from "./condition.js";
 import { asSent, copyOf, type Encoding, type Entry, entryOf } from "./encoder.js";
 import { parseExactly, randomText, toJson } from "./encoding.js";
 import { TidemarkError } from "./errors.js";
-import { type Http, lacksField } from "./http.js";
+import type { Http } from "./http.js";
 import { type NewRecord, TopicRecord } from "./records.js";
 import { type Many, type Report, requireMany, unwritable, WriteError, Writer } from "./write.js";
 
@@ -116,9 +116,6 @@ export class ConditionalWriter extends Writer {
       try {
         return await this.http.send("POST", `${this.path}:batch`, toJson({ entries, condition }), { headers });
       } catch (error) {
-        if (lacksField(error, "condition")) {
-          throw new TidemarkError("unlessChanged needs a server of release 0.7.0 or later.", 400);
-        }
         if (!(error instanceof TidemarkError)) {
           throw error;
         }

@@ -38,13 +38,7 @@ export const KEYS = ["key", "exact_key"];
 export const NO_CURSOR =
   "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none.";
 
-export function textOf(cursor: Cursor): string {
-  if (cursor.query.order && !cursor.caught_up && !cursor.topic_id) {
-    throw new TidemarkError("The cursor of a read that is newest first needs a server of release 0.7.0 or later.");
-  }
-  // Earlier clients refuse the form with "back". They would skip the wrong records.
-  return encode(cursor.query.order ? { back: cursor } : cursor);
-}
+export const textOf = (cursor: Cursor): string => encode(cursor.query.order ? { back: cursor } : cursor);
 
 export const encode = (fields: object): string =>
   toBase64(toJson(fields)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");

@@ -54,13 +54,6 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** Returns whether an earlier release has refused a request because it does not know this field. */
-export const lacksField = (error: unknown, name: string): boolean =>
-  error instanceof TidemarkError &&
-  (error.fields.error_name
-    ? error.fields.error_name === "UNKNOWN_FIELD" && error.fields.field === name
-    : error.status === 400 && error.message.includes(`unknown field "${name}"`));
-
 export const isOutage = (error: unknown): boolean =>
   error instanceof TidemarkError && (error.isTemporary || error.status === 500);
 

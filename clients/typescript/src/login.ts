@@ -74,7 +74,7 @@ export function chooseLogin(url: string, options: ConnectOptions): Login {
   if (protocol !== "https:" && !THIS_MACHINE.test(hostname)) {
     throw new TidemarkError(`Others could read a password on its way to ${url}. Begin the URL with https://.`);
   }
-  return withPassword(user, options.password ?? environment().TIDEMARK_PASSWORD?.replace(/^\uFEFF|[\r\n]+$/g, ""));
+  return withPassword(user, options.password ?? environment().TIDEMARK_PASSWORD?.replace(/[\r\n]+$/, ""));
 }
 
 const NOBODY: Login = {

@@ -3,8 +3,8 @@
 import { parseBinaryPage } from "./binary-page.js";
 import type { Progress, Query } from "./cursor.js";
 import { toJson } from "./encoding.js";
-import { messageOf, TidemarkError, warn } from "./errors.js";
-import { type Http, isOutage, lacksField, OUTAGE_PAUSE_MS, sleep } from "./http.js";
+import { messageOf, warn } from "./errors.js";
+import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.js";
 import { type Fields, FORMATS } from "./records.js";
 
 export interface Page extends Progress {
@@ -31,7 +31,6 @@ export class Pages {
   readonly #path: string;
   readonly #settings: PageSettings;
   readonly #headers: Record<string, string>;
-  #maxWaitMs: number;
   /** Turns false for good when a record needs the JSON form. */
   #takesBinary = true;
   #ahead: { request: string; page: Promise<Page | undefined>; end: () => void } | undefined;
@@ -42,7 +41,6 @@ export class Pages {
     this.#settings = settings;
     // A server lets requests of the lowest priority wait, so that writes keep their places.
     this.#headers = settings.split === undefined ? {} : { priority: "u=7" };
-    this.#maxWaitMs = settings.maxWaitMs ?? 0;
   }
 
   async fetch(request: Query, mayWait: boolean): Promise<Page> {
@@ -53,20 +51,13 @@ export class Pages {
     }
     for (;;) {
       try {
-        return await this.#request(request, mayWait ? this.#maxWaitMs : 0, this.#settings.signal);
+        return await this.#request(request, mayWait ? (this.#settings.maxWaitMs ?? 0) : 0, this.#settings.signal);
       } catch (error) {
-        if (this.#maxWaitMs && lacksField(error, "max_wait_ms")) {
-          this.#maxWaitMs = 0;
-        } else if (lacksField(error, "exact_key")) {
-          throw new TidemarkError("exactKey needs a server of release 0.8.0 or later.", 400);
-        } else if (lacksField(error, "decimal_mark")) {
-          throw new TidemarkError("decimalMark needs a server of release 0.9.0 or later.", 400);
-        } else if (this.#settings.keepTrying && isOutage(error)) {
-          warn(`The follower goes on after this error: ${messageOf(error)}`);
-          await sleep(OUTAGE_PAUSE_MS, this.#settings.signal);
-        } else {
+        if (!(this.#settings.keepTrying && isOutage(error))) {
           throw error;
         }
+        warn(`The follower goes on after this error: ${messageOf(error)}`);
+        await sleep(OUTAGE_PAUSE_MS, this.#settings.signal);
       }
     }
   }

@@ -3,7 +3,7 @@
 import { textOrBytes } from "./encoding.js";
 import { TidemarkError, warn, warnOnce } from "./errors.js";
 import { checkHandler, type Handler } from "./handlers.js";
-import { type Http, isDenied, lacksField, segment } from "./http.js";
+import { type Http, isDenied, segment } from "./http.js";
 import { checkedOptions } from "./options.js";
 import type { Form } from "./records.js";
 import { stoppingOnSignals } from "./signals.js";
@@ -111,12 +111,5 @@ async function createQueue(address: Address): Promise<void> {
     }
     warn(`The queue may also deliver aborted records, because read_committed cannot be set: ${error.message}`);
   }
-  try {
-    await http.json("PUT", pathOf(address), { start: "earliest", retry_backoff_ms: BACKOFF_MS });
-  } catch (error) {
-    if (!lacksField(error, "retry_backoff_ms")) {
-      throw error;
-    }
-    await http.json("PUT", pathOf(address), { start: "earliest" });
-  }
+  await http.json("PUT", pathOf(address), { start: "earliest", retry_backoff_ms: BACKOFF_MS });
 }

@@ -140,8 +140,7 @@ export class Reader<V> {
     [this.#start, this.#cursors, this.#done] = [start, new PageCursors(start, page), 0];
     // It begins when the program has gone on to a second page, so a small read costs no further request.
     const left = this.#left - page.data.length;
-    const counts = page.data.length > 0 && !(this.#settings.follows && start.token === null);
-    if (counts && ++this.#pagesWithRecords > 1 && page.next_page_token && !page.caught_up && left > 0) {
+    if (page.data.length && ++this.#pagesWithRecords > 1 && page.next_page_token && !page.caught_up && left > 0) {
       this.#pages.fetchAhead(this.#request(page.next_page_token, left));
     }
   }
@@ -167,9 +166,7 @@ export class Reader<V> {
     const { query } = this.#start;
     // Small pages would take long to pass what an earlier run has seen. Backwards they only double, because
     // each later step of a scroll would fetch a full page again.
-    const wanted = (query.order || !this.#skipped) && left < Infinity ? Math.max(left, this.#skipped) : undefined;
-    // Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
-    const limit = this.#settings.follows && token === null ? 1 : wanted;
+    const limit = (query.order || !this.#skipped) && left < Infinity ? Math.max(left, this.#skipped) : undefined;
     return { ...query, follow: this.#canResume && !query.order, page_token: token ?? undefined, limit };
   }
 

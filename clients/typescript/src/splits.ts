@@ -2,7 +2,6 @@
 
 import { type Cursor, decode, encode, KEYS, type Query } from "./cursor.js";
 import { TidemarkError } from "./errors.js";
-import { lacksField } from "./http.js";
 import { heldBackOf, type Page, type Pages } from "./pages.js";
 
 const SMALLEST_BYTES = 8 << 20;
@@ -26,7 +25,7 @@ interface Plan extends Page {
 export async function findSplits(pages: Pages, topic: string, asked: Query): Promise<Splits> {
   const query = Object.fromEntries(Object.entries(asked).sort(([a], [b]) => (a < b ? -1 : 1)));
   const fetch = async (options: Query): Promise<Plan> => (await pages.fetch({ ...query, ...options }, false)) as Plan;
-  const splitsOf = (tokens: (string | null)[], maxParallel: number, heldBack = new Map<number, number>()): Splits => {
+  const splitsOf = (tokens: (string | null)[], maxParallel: number, heldBack: Map<number, number>): Splits => {
     const texts = tokens.map((token) => encode({ split: { topic, query, token } }));
     return Object.assign(texts, { maxParallel, heldBack });
   };
@@ -36,14 +35,8 @@ export async function findSplits(pages: Pages, topic: string, asked: Query): Pro
   if (first && !first.max_parallel) {
     return splitsOf([null], 1, heldBackOf(first));
   }
-  let plan: Plan;
-  try {
-    // This plan has one split, and estimates the size of the rest.
-    plan = await fetch({ split_bytes: SMALLEST_BYTES, limit: 1 });
-  } catch (error) {
-    if (lacksField(error, "split_bytes")) return splitsOf([null], 1);
-    throw error;
-  }
+  // This plan has one split, and estimates the size of the rest.
+  let plan = await fetch({ split_bytes: SMALLEST_BYTES, limit: 1 });
   const [entries, heldBack] = [[...plan.splits], heldBackOf(plan)];
   const total = entries.reduce((sum, each) => sum + each.bytes, 0);
   const share = Math.floor(total / (plan.max_parallel * SPLITS_FOR_EACH_READER));

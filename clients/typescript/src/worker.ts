@@ -2,7 +2,7 @@
 
 import { Reject, type TidemarkError, warn, warnOnce } from "./errors.js";
 import { call, type Handler, report } from "./handlers.js";
-import { type Http, isOutage, lacksField, OUTAGE_PAUSE_MS, sleep } from "./http.js";
+import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.js";
 import { type Fields, type Form, FORMATS, TopicRecord } from "./records.js";
 import { warnOfError } from "./results.js";
 
@@ -63,7 +63,6 @@ export class Worker<V> {
   #outageUntil = 0;
   #failures = 0;
   #mayCreate = true;
-  #sendsReasons = true;
   #isEnding = false;
   #fatal: TidemarkError | undefined;
   #wakeUp = new AbortController();
@@ -124,10 +123,7 @@ export class Worker<V> {
     const locks = [...new Set([...due, ...this.#unsent.map((outcome) => outcome.lock)])].slice(0, MAX_LOCKS);
     const renewed = due.filter((lock) => locks.includes(lock));
     const sent = this.#unsent.filter((outcome) => locks.includes(outcome.lock)).slice(0, MAX_RECORDS - MAX_LOCKS);
-    const acknowledgements = [
-      ...renewed.map((lock) => ({ lock, type: "RENEW" })),
-      ...sent.map((outcome) => (this.#sendsReasons ? outcome : { ...outcome, reason: undefined })),
-    ];
+    const acknowledgements = [...renewed.map((lock) => ({ lock, type: "RENEW" })), ...sent];
     const receives = this.#free() > 0 && began >= this.#slowUntil && (sent.length > 0 || began >= this.#receiveAt);
     const isIdle = !this.#running && sent.length === this.#unsent.length;
     const waitMs = receives && isIdle ? maxWaitMs : 0;
@@ -176,9 +172,7 @@ export class Worker<V> {
 
   async #recover(error: TidemarkError, renewed: string[], wasBusy: boolean): Promise<void> {
     const mayGoOn = wasBusy || !(this.#mayCreate || this.#isEnding);
-    if (this.#sendsReasons && lacksField(error, "reason")) {
-      this.#sendsReasons = false;
-    } else if (this.#mayCreate && error.kafkaError === "RESOURCE_NOT_FOUND") {
+    if (this.#mayCreate && error.kafkaError === "RESOURCE_NOT_FOUND") {
       this.#mayCreate = false;
       await this.#source.create();
     } else if (isOutage(error) && mayGoOn) {

@@ -15,11 +15,6 @@ const BATCH_FRAME_BYTES = 64;
 const OTHER_VERSION =
   "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of" +
   " its schema.";
-// Releases before 0.8.0 give no error_name, but these sentences.
-const USED_KEY = "An earlier request with this Idempotency-Key";
-const TOO_MANY = /^Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?/;
-/** Release 0.5.0 says this of any batch, and later ones of a single record. */
-const TOO_LARGE = /^the batch has \d+ bytes, max\.message\.bytes allows (\d+)/i;
 
 type Failure = [Entry, TidemarkError];
 
@@ -97,29 +92,9 @@ export const unwritable = (problem: unknown): TidemarkError =>
 const blamesARecord = ({ status, kafkaError }: TidemarkError): boolean =>
   status === 413 || status === 422 || (status === 400 && !kafkaError);
 
-function nameOfUsedKey(message: string): string | undefined {
-  if (message.startsWith(`${USED_KEY} had another number`)) {
-    return "IDEMPOTENCY_KEY_REUSED";
-  }
-  return message.startsWith(USED_KEY) ? "IDEMPOTENCY_KEY_HAS_RECORDS" : undefined;
-}
-
-/** Returns whether the record has failed only because the request is too large. */
-function isOnlyTooMany([entry, { status, kafkaError, message, fields }]: Failure): boolean {
-  if (fields.error_name) {
-    return fields.error_name === "TOO_MANY_RECORDS";
-  }
-  if (!kafkaError) {
-    return status === 413 || message.endsWith("send the rest in another request.");
-  }
-  const limit = TOO_LARGE.exec(message);
-  if (limit) {
-    return entry.size + BATCH_FRAME_BYTES <= Number(limit[1]);
-  }
-  const found = TOO_MANY.exec(message);
-  // Releases before 0.7.0 do not say whether each record fits.
-  return found !== null && (found[2] !== undefined || entry.size <= Number(found[1]));
-}
+/** Returns whether only the request is too large. A gateway says that with a bare status. */
+const isOnlyTooMany = ({ status, fields }: TidemarkError): boolean =>
+  fields.error_name ? fields.error_name === "TOO_MANY_RECORDS" : status === 413;
 
 /**
  * Sends the requests of one call or producer. Stops for good at the first record that is not stored.
@@ -234,7 +209,7 @@ export class Writer {
       const errors = failures.map(([, error]) => error);
       const isKnown = !errors.some((error) => error.mayHaveApplied);
       const pause = pauseMs(attempt);
-      if (isKnown && batch.length > 1 && this.#mayHalve(failures)) {
+      if (isKnown && batch.length > 1 && this.#mayHalve(errors)) {
         return this.#halve(batch, errors);
       }
       if (
@@ -269,11 +244,9 @@ export class Writer {
     return new Kind(cause, taken, this.#refused, this.#unknown, this.failed, advice);
   }
 
-  #mayHalve(failures: Failure[]): boolean {
+  #mayHalve(errors: TidemarkError[]): boolean {
     // When a bad record is mended, a repeated call needs no halves. It would store their records again.
-    return this.ownKey
-      ? !this.#hasFixedSize && failures.every(isOnlyTooMany)
-      : failures.some(([, error]) => blamesARecord(error));
+    return this.ownKey ? !this.#hasFixedSize && errors.every(isOnlyTooMany) : errors.some(blamesARecord);
   }
 
   /** One bad record fails its whole batch. Halving finds it, and also finds the size that the topic allows. */
@@ -352,7 +325,7 @@ export class Writer {
     }
     const error = new TidemarkError(report.message ?? "", Math.floor(report.error_code / 100), report.kafka_error);
     error.fields = { ...report };
-    const name = report.error_name ?? nameOfUsedKey(error.message);
+    const name = report.error_name;
     this.#isKeyReused ||= name === "IDEMPOTENCY_KEY_REUSED";
     this.hasMetEarlierCall ||= this.#isKeyReused || name === "IDEMPOTENCY_KEY_HAS_RECORDS";
     error.mayHaveApplied = error.kafkaError === "REQUEST_TIMED_OUT" || error.status === 500;

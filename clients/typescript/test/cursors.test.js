@@ -21,14 +21,12 @@ test("a follower whose start fails throws in its loop", async (t) => {
 });
 
 test("a cursor inside a page skips what was seen", async (t) => {
-  const second = page([fields(1), fields(2)], "c");
-  const api = await start(t, page([fields(0)], "b"), second, second);
-  const records = api.topic.follow({ search: "v" });
-  await records.next();
-  const { cursor } = (await records.next()).value;
+  const first = page([fields(1), fields(2)], "c", { page_token: "b" });
+  const api = await start(t, first, first);
+  const { cursor } = (await api.topic.follow({ search: "v" }).next()).value;
 
   assert.equal((await api.topic.follow({ cursor }).next()).value.offset, 2);
-  assert.deepEqual([tokens(api), api.requests[2].documents[0].search], [[undefined, "b", "b"], "v"]);
+  assert.deepEqual([tokens(api), api.requests[1].documents[0].search], [[undefined, "b"], "v"]);
 });
 
 const caught_up = true;

@@ -3,8 +3,7 @@ import { test } from "node:test";
 import { Tidemark } from "tidemark";
 import { refusal, start } from "./api.js";
 
-const twice = (error_code, kafka_error, message) => Array(2).fill({ error_code, kafka_error, message });
-const tooMany = (end) => twice(41300, "MESSAGE_TOO_LARGE", `Only the first 1 fit; max.message.bytes is 100.${end}`);
+const twice = (error_code, error_name) => Array(2).fill({ error_code, error_name });
 const failureOf = (promise) => promise.then(assert.fail, (error) => error);
 const job = { idempotencyKey: "job" };
 
@@ -28,22 +27,18 @@ test("a producer makes each key when it sends the request", async (t) => {
 });
 
 test("the caller's key halves records that fit alone", async (t) => {
-  for (const [end, value] of [
-    [" Each fits alone.", "x".repeat(200)],
-    [" Send fewer.", "x"],
-  ]) {
-    const api = await start(t, tooMany(end));
+  for (const answer of [twice(41300, "TOO_MANY_RECORDS"), refusal(413, { message: "Request Too Long" })]) {
+    const api = await start(t, answer);
 
-    assert.equal(await api.topic.writeAll([{ value: "a" }, { value }], job), 2);
+    assert.equal(await api.topic.writeAll([{ value: "a" }, { value: "b" }], job), 2);
     assert.deepEqual(api.keys(), ["job-1", "job-2", "job-3"]);
   }
 });
 
 test("the caller's key does not halve around a bad record", async (t) => {
   for (const answer of [
-    twice(41300, "MESSAGE_TOO_LARGE", "Record 2 of the 2 for partition 0 is too large"),
-    tooMany(" Send fewer."),
-    twice(42200, "INVALID_RECORD"),
+    twice(41300, "TOO_LARGE"),
+    twice(42200),
     refusal(400, { error_code: 40000, message: "Record 2: value: data does not fit" }),
   ]) {
     const api = await start(t, answer);

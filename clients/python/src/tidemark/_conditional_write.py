@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from ._condition import Condition, LastSeen, Target, Witness
 from ._encoder import Encoder, Entry
 from ._errors import TidemarkError
-from ._http import Http, lacks_field
+from ._http import Http
 from ._json import parse_exactly, to_json
 from ._read import Records
 from ._write import WriteError, Writer, unwritable
@@ -105,8 +105,6 @@ class ConditionalWriter(Writer):
                 may_have_applied |= error._may_have_applied or (self._may_repeat_a_call and is_unanswered)
                 # After a conflict, no earlier try can be stored any more.
                 error._may_have_applied = may_have_applied and code != _CONFLICT
-                if lacks_field(error, "condition"):
-                    raise TidemarkError("unless_changed needs a server of release 0.7.0 or later.", 400) from None
                 if code != _UNFINISHED_CHECK:
                     raise
                 reached = {name: error._fields[name] for name in ("partition_id", "offset")}

@@ -48,13 +48,9 @@ class Cursor(NamedTuple):
 
     def text(self) -> str:
         fields = self._asdict()
-        if not self.is_backward:
-            del fields["topic_id"]
-        elif self.seen or self.caught_up:
-            # Earlier clients refuse this form. They would skip the wrong records.
-            fields = {"back": fields}
-        else:
-            raise TidemarkError("The cursor of a read that is newest first needs a server of release 0.7.0 or later.")
+        if self.is_backward:
+            return encode({"back": fields})
+        del fields["topic_id"]
         return encode(fields)
 
 

@@ -72,13 +72,6 @@ def is_outage(error: TidemarkError) -> bool:
     return error._is_temporary or error.status == 500
 
 
-def lacks_field(error: TidemarkError, name: str) -> bool:
-    """Returns whether an earlier release has refused a request because it does not know this field."""
-    if "error_name" in error._fields:
-        return (error._fields["error_name"], error._fields.get("field")) == ("UNKNOWN_FIELD", name)
-    return error.status == 400 and f'unknown field "{name}"' in str(error)
-
-
 class Http:
     """Thread-safe."""
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from ._connections import Cancellation
 from ._errors import TidemarkError
-from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
+from ._http import OUTAGE_PAUSE_S, Http, is_outage
 from ._log import warn
 
 Page = dict[str, Any]
@@ -49,19 +49,12 @@ class Pages:
             try:
                 return self._request(request, self._max_wait_ms if may_wait else 0)
             except TidemarkError as error:
-                if self._max_wait_ms and lacks_field(error, "max_wait_ms"):
-                    self._max_wait_ms = 0
-                elif lacks_field(error, "exact_key"):
-                    raise TidemarkError("exact_key needs a server of release 0.8.0 or later.", 400) from None
-                elif lacks_field(error, "decimal_mark"):
-                    raise TidemarkError("decimal_mark needs a server of release 0.9.0 or later.", 400) from None
-                elif self.cancellation.is_cancelled:
+                if self.cancellation.is_cancelled:
                     break
-                elif self._keeps_trying and is_outage(error):
-                    warn(f"The follower goes on after this error: {error}")
-                    self.cancellation.sleep(OUTAGE_PAUSE_S)
-                else:
+                if not (self._keeps_trying and is_outage(error)):
                     raise
+                warn(f"The follower goes on after this error: {error}")
+                self.cancellation.sleep(OUTAGE_PAUSE_S)
         return None
 
     def fetch_ahead(self, request: dict[str, Any]) -> None:

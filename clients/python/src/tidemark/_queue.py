@@ -6,7 +6,7 @@ import threading
 
 from ._errors import TidemarkError
 from ._handlers import Handler, checked
-from ._http import Http, lacks_field, segment
+from ._http import Http, segment
 from ._log import warn, warn_once
 from ._records import Form, TopicRecord
 from ._signals import stopping_on_signals
@@ -96,9 +96,4 @@ class Queue:
             if error.status != 403:
                 raise
             warn(f"The queue may also deliver aborted records, because read_committed cannot be set: {error}")
-        try:
-            self._http.json("PUT", self._path, {"start": "earliest", "retry_backoff_ms": _BACKOFF_MS})
-        except TidemarkError as error:
-            if not lacks_field(error, "retry_backoff_ms"):
-                raise
-            self._http.json("PUT", self._path, {"start": "earliest"})
+        self._http.json("PUT", self._path, {"start": "earliest", "retry_backoff_ms": _BACKOFF_MS})

@@ -159,8 +159,7 @@ class Records(Iterator[TopicRecord]):
 
     def _fetch_ahead(self, page: Page) -> None:
         """Begins when the program has gone on to a second page, so a small read costs no further request."""
-        # The first page of a follower has only one record.
-        self._pages_with_records += bool(page["data"]) and not (self._follows and self._start.token is None)
+        self._pages_with_records += bool(page["data"])
         left = None if self._left is None else self._left - len(page["data"])
         has_more = "next_page_token" in page and not page.get("caught_up") and (left is None or left > 0)
         if self._pages_with_records > 1 and page["data"] and has_more:
@@ -171,10 +170,8 @@ class Records(Iterator[TopicRecord]):
         # each later step of a scroll would fetch a full page again.
         if left is not None and self._skipped:
             left = max(left, self._skipped) if start.is_backward else None
-        # Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
-        limit = 1 if self._follows and start.token is None else left
         follow = self._can_resume and not start.is_backward
-        return {**start.query, "follow": follow, "page_token": start.token, "limit": limit}
+        return {**start.query, "follow": follow, "page_token": start.token, "limit": left}
 
     def _lose(self, partition: int, start: int, end: int, reason: str) -> None:
         if start < end:

@@ -7,7 +7,6 @@ from typing import Any
 
 from ._cursor import KEYS, Cursor, decode, encode
 from ._errors import TidemarkError
-from ._http import lacks_field
 from ._pages import Page, Pages, held_back_of
 
 _SMALLEST_BYTES = 8 << 20
@@ -39,13 +38,8 @@ def find_splits(pages: Pages, topic: str, query: dict[str, Any]) -> Splits:
     # Only a page tells of the key index without a further right. With that index, splits would cost more than the chain.
     if query.keys() & KEYS and "max_parallel" not in (first := fetch(limit=1)):
         return Splits([text(None)], 1, held_back_of(first))
-    try:
-        # This plan has one split, and estimates the size of the rest.
-        plan = fetch(split_bytes=_SMALLEST_BYTES, limit=1)
-    except TidemarkError as error:
-        if lacks_field(error, "split_bytes"):
-            return Splits([text(None)], 1, {})
-        raise
+    # This plan has one split, and estimates the size of the rest.
+    plan = fetch(split_bytes=_SMALLEST_BYTES, limit=1)
     entries, held_back = list(plan["splits"]), held_back_of(plan)
     share = sum(each["bytes"] for each in entries) // (plan["max_parallel"] * _SPLITS_FOR_EACH_READER)
     while "next_page_token" in plan:

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from ._connections import Cancellation
 from ._errors import Reject, TidemarkError
 from ._handlers import EXITS, Handler, call, report
-from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
+from ._http import OUTAGE_PAUSE_S, Http, is_outage
 from ._log import warn, warn_once
 from ._pages import FORMATS
 from ._records import Form, TopicRecord
@@ -101,7 +101,6 @@ class Worker:
         self._outage_until = 0.0
         self._failures = 0
         self._may_create = True
-        self._sends_reasons = True
         self._fatal: TidemarkError | None = None
 
     def run(self) -> None:
@@ -191,13 +190,8 @@ class Worker:
         locks = list(dict.fromkeys(due + [outcome["lock"] for outcome in self._unsent]))[:_MAX_LOCKS]
         renewed = [lock for lock in due if lock in locks]
         sent = [outcome for outcome in self._unsent if outcome["lock"] in locks][: _MAX_RECORDS - _MAX_LOCKS]
-        acknowledgements = [{"lock": lock, "type": "RENEW"} for lock in renewed] + [
-            outcome if self._sends_reasons else {**outcome, "reason": None} for outcome in sent
-        ]
-        body: dict[str, Any] = {
-            "acknowledgements": [{k: v for k, v in each.items() if v is not None} for each in acknowledgements],
-            "lock_ms": self._lock_ms,
-        }
+        acknowledgements = [{"lock": lock, "type": "RENEW"} for lock in renewed] + sent
+        body: dict[str, Any] = {"acknowledgements": acknowledgements, "lock_ms": self._lock_ms}
         receives = self._free() > 0 and began >= self._slow_until and bool(sent or began >= self._receive_at)
         if receives:
             is_idle = not self._locks and len(sent) == len(self._unsent)
@@ -265,9 +259,7 @@ class Worker:
 
     def _recover(self, error: TidemarkError, renewed: list[str]) -> None:
         may_go_on = self._locks or not (self._may_create or self._is_ending())
-        if self._sends_reasons and lacks_field(error, "reason"):
-            self._sends_reasons = False
-        elif self._may_create and error.kafka_error == "RESOURCE_NOT_FOUND":
+        if self._may_create and error.kafka_error == "RESOURCE_NOT_FOUND":
             self._may_create = False
             self._source.create()
         elif is_outage(error) and may_go_on:

@@ -28,11 +28,6 @@ _OTHER_VERSION = (
     "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of"
     " its schema."
 )
-# Releases before 0.8.0 give no error_name, but these sentences.
-_USED_KEY = "An earlier request with this Idempotency-Key"
-_TOO_MANY = r"Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?"
-# Release 0.5.0 says this of any batch, and later ones of a single record.
-_TOO_LARGE = r"(?i)the batch has \d+ bytes, max\.message\.bytes allows (\d+)"
 
 
 class WriteError(TidemarkError):
@@ -123,7 +118,7 @@ class Writer:
             attempt += 1
             if any(error._may_have_applied for error in errors):
                 self._fail(failures)
-            elif len(batch) > 1 and self._may_halve(failures):
+            elif len(batch) > 1 and self._may_halve(errors):
                 self._halve(batch, errors)
                 return
             elif all(error._is_temporary for error in errors) and time.monotonic() + pause_s(attempt) < deadline:
@@ -134,11 +129,11 @@ class Writer:
             return
         self.give_up(batch)
 
-    def _may_halve(self, failures: list[tuple[Entry, TidemarkError]]) -> bool:
+    def _may_halve(self, errors: list[TidemarkError]) -> bool:
         if self._own_key is None:
-            return any(_blames_a_record(error) for _, error in failures)
+            return any(map(_blames_a_record, errors))
         # When a bad record is mended, a repeated call needs no halves. It would store their records again.
-        return not self._has_fixed_size and all(_is_only_too_many(*failure) for failure in failures)
+        return not self._has_fixed_size and all(map(_is_only_too_many, errors))
 
     def _halve(self, batch: list[Entry], errors: list[TidemarkError]) -> None:
         """One bad record fails its whole batch. Halving finds it, and also finds the size that the topic allows."""
@@ -192,7 +187,7 @@ class Writer:
             return None
         error = TidemarkError(report.get("message", ""), report["error_code"] // 100, report.get("kafka_error"))
         error._fields = report
-        name = report.get("error_name") or _name_of_used_key(str(error))
+        name = report.get("error_name")
         self._is_key_reused |= name == "IDEMPOTENCY_KEY_REUSED"
         self._has_met_earlier_call |= name in ("IDEMPOTENCY_KEY_REUSED", "IDEMPOTENCY_KEY_HAS_RECORDS")
         error._may_have_applied = error.kafka_error == "REQUEST_TIMED_OUT" or error.status == 500
@@ -255,23 +250,10 @@ def _checked_key(given: str | UUID | int) -> str:
     return key
 
 
-def _name_of_used_key(message: str) -> str | None:
-    if message.startswith(_USED_KEY + " had another number"):
-        return "IDEMPOTENCY_KEY_REUSED"
-    return "IDEMPOTENCY_KEY_HAS_RECORDS" if message.startswith(_USED_KEY) else None
-
-
-def _is_only_too_many(entry: Entry, error: TidemarkError) -> bool:
-    """Returns whether the record has failed only because the request is too large."""
-    if "error_name" in error._fields:
-        return bool(error._fields["error_name"] == "TOO_MANY_RECORDS")
-    if error.kafka_error is None:
-        return error.status == 413 or str(error).endswith("send the rest in another request.")
-    if limit := re.match(_TOO_LARGE, str(error)):
-        return entry.size + _BATCH_FRAME_BYTES <= int(limit[1])
-    found = re.match(_TOO_MANY, str(error))
-    # Releases before 0.7.0 do not say whether each record fits.
-    return found is not None and (found[2] is not None or entry.size <= int(found[1]))
+def _is_only_too_many(error: TidemarkError) -> bool:
+    """Returns whether only the request is too large. A gateway says that with a bare status."""
+    name = error._fields.get("error_name")
+    return name == "TOO_MANY_RECORDS" or (name is None and error.status == 413)
 
 
 def _blames_a_record(error: TidemarkError) -> bool:

@@ -10,9 +10,6 @@ final class CopyException extends RuntimeException {
             " Copy a stopped directory, a deployment whose clients and maintenance are stopped, or a"
                     + " table that was restored from a running one.";
 
-    private static final String OLD_TARGET =
-            " A deployment before release 0.9.0 takes an unfinished copy for leftovers, and removes it.";
-
     CopyException(String message) {
         super(message);
     }
@@ -23,14 +20,13 @@ final class CopyException extends RuntimeException {
     }
 
     static CopyException itemsLost() {
-        return new CopyException("Items that were copied have changed in the target, or are gone." + OLD_TARGET
-                + " Upgrade the target, stop its clients, and run this again.");
+        return new CopyException(
+                "Items that were copied have changed in the target, or are gone. Stop its clients, and run this again.");
     }
 
     static CopyException topicsLost(List<String> names) {
         return new CopyException("The target lacks these topics, or some of their records: " + String.join(", ", names)
-                + "." + OLD_TARGET
-                + " Unless you have deleted them there, copy into a new target of release 0.9.0 or later.");
+                + ". Unless you have deleted them there, copy into a new target.");
     }
 
     static CopyException missing(String what) {

@@ -49,7 +49,7 @@ import java.util.stream.Collectors;
  *   <li>Hash the source's items, and mark the target with that hash. Remove its items that the source does not have.
  *   <li>Copy the objects, and then all items but the topics, which wait in purge entries. A second run skips what is there.
  *   <li>Hash the source again. If that differs, the items may not fit together, and the copy fails. It also fails if the target
- *       has lost an item: releases before 0.9.0 do not know the mark, and clean up.
+ *       has lost an item.
  *   <li>Write the topics, audit the target, check that each topic has arrived, and remove the mark.
  * </ol>
  *
@@ -331,7 +331,7 @@ public final class LogCopy {
             mark.set(expected, Phase.CLEAR);
             throw new CopyException(
                     "A client has written to the target during the copy. Stop its clients, and run this again."
-                            + " That removes their schemas, users and settings. A target needs release 0.9.0 or later.");
+                            + " That removes their schemas, users and settings.");
         }
         if (lacksItems.get() || !target.hasAll(survey.purgeEntries())) {
             mark.set(expected, Phase.CLEAR);

@@ -427,8 +427,8 @@ final class LogCopyTest {
         assertThat(target.audit().findings()).isEmpty();
     }
 
-    /** Releases before 0.9.0 do not know the mark. */
-    private void purgeLikeAnEarlierRelease() {
+    /** Removes the waiting topics, as if the target had no mark. */
+    private void purgeDespiteTheMark() {
         ItemStore withoutMark = new ForwardingItemStore(target.items()) {
             @Override
             public Optional<Item> get(ItemKey key) {
@@ -444,12 +444,12 @@ final class LogCopyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"N layout", "P#"})
-    void purgeOfAnEarlierReleaseFailsTheCopyAndTheUpgradedTargetTakesTheNextOne(String written) {
+    void purgeInTheTargetFailsTheCopyAndTheTargetTakesTheNextOne(String written) {
         fill();
         FaultInjector writes = new FaultInjector()
-                .beforeFirst(call -> call.isWrite() && call.key().startsWith(written), this::purgeLikeAnEarlierRelease);
+                .beforeFirst(call -> call.isWrite() && call.key().startsWith(written), this::purgeDespiteTheMark);
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("0.9.0", "run this again");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("or are gone", "run this again");
 
         assertThat(target.process().topics().all()).isEmpty();
         copy(StoreInterceptor.NONE);
@@ -465,18 +465,18 @@ final class LogCopyTest {
             }
         });
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("0.9.0", "run this again");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("or are gone", "run this again");
 
         assertThat(target.process().topics().all()).isEmpty();
     }
 
     @Test
-    void topicThatAnEarlierReleasePurgesBetweenTwoRunsFailsTheSecond() {
+    void topicThatIsPurgedBetweenTwoRunsFailsTheSecond() {
         fill();
         stopAt(write(TopicItem.key(topic.name())));
-        purgeLikeAnEarlierRelease();
+        purgeDespiteTheMark();
 
-        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll("orders", "0.9.0", "new target");
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll("orders", "new target");
 
         assertThat(UnfinishedCopy.isIn(target.items())).isFalse();
     }
@@ -660,7 +660,6 @@ final class LogCopyTest {
         assertThat(target.keys("data/")).isEmpty();
     }
 
-    /** A release before 0.9.0 does not know the mark, and lets a client create a topic. */
     @Test
     void topicThatAppearsInTheTargetFailsTheCopy() {
         SweepEnvironment other = new SweepEnvironment(3);

@@ -72,12 +72,11 @@ final class ClusterView implements ClusterApi {
     }
 
     /**
-     * Returns the names of the topics, and then a text for those that ACLs hide. Returns empty if they are not known: the
-     * list is denied, or a server before 0.9.0 does not count what it hides.
+     * Returns the names of the topics, and then a text for those that ACLs hide. Returns empty if the list is denied.
      */
     Optional<List<String>> topicsWithQueueOf(String group) {
         List<JsonNode> pages = unlessDenied(() -> pages("/queues"), denial -> List.of());
-        if (pages.isEmpty() || !pages.stream().allMatch(page -> page.has(UNLISTED))) {
+        if (pages.isEmpty()) {
             return Optional.empty();
         }
         List<String> topics = new ArrayList<>(queues("group_id", group, "topic_name"));

@@ -156,26 +156,11 @@ final class Probes {
             api.bytes(post("/values?timestamp=never", object()));
             throw new CommandFailure("A write with an invalid timestamp got the status of a success.");
         } catch (ApiRefusal e) {
-            if (Check.isMissingRoute(e) && isOlderThanValues()) {
-                throw new Skipped("The API is older than 0.7.0, and has no route values.");
-            } else if (Check.isDenied(e)) {
+            if (Check.isDenied(e)) {
                 throw new Skipped("You may not do this. Add POST on values to your policy. " + e.getMessage());
             } else if (e.status() != 400) {
                 throw e;
             }
-        }
-    }
-
-    /** The API does not name its release. The operator {@code compare} came with the same one as the route. */
-    private boolean isOlderThanValues() {
-        try {
-            get("/records?limit=1&filters=" + ApiCall.encode("[{\"value\":{\"a\":[{\"compare\":[\"=\",1]}]}}]"));
-            return false;
-        } catch (ApiRefusal e) {
-            if (e.status() != 400) {
-                throw e;
-            }
-            return true;
         }
     }
 

@@ -46,7 +46,6 @@ public final class ApiClient {
     private static final Duration OUTAGE_TIME = Duration.ofSeconds(75);
 
     private static final int OVER_QUOTA = 42901;
-    private static final AtomicBoolean HAS_IGNORED_PROXY = new AtomicBoolean();
 
     /** Keeps all digits of a number, because a command can send a part of an answer back, such as a filter. */
     private final ObjectMapper mapper = new ObjectMapper()
@@ -121,11 +120,7 @@ public final class ApiClient {
         try {
             return Proxies.forUrl(base, environment);
         } catch (IllegalArgumentException e) {
-            // Such a variable can be meant for other programs, and commands up to 0.7.0 did not read it.
-            if (!HAS_IGNORED_PROXY.getAndSet(true)) {
-                System.err.println("tidemark: ignoring the proxy. " + e.getMessage());
-            }
-            return Optional.empty();
+            throw new CommandFailure(String.valueOf(e.getMessage()));
         }
     }
 

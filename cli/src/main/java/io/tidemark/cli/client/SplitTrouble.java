@@ -9,11 +9,7 @@ public final class SplitTrouble {
     public static Trouble of(RuntimeException failure) {
         boolean isTemporary = failure instanceof ApiOutage;
         return (isTemporary ? failure.getCause() : failure) instanceof ApiRefusal refusal
-                ? Trouble.of(
-                        failure,
-                        refusal.status(),
-                        refusal.body().path("error_name").asText(),
-                        isTemporary)
-                : Trouble.of(failure, 0, "", isTemporary);
+                ? Trouble.of(refusal.status(), refusal.body().path("error_name").asText(), isTemporary)
+                : Trouble.of(0, "", isTemporary);
     }
 }

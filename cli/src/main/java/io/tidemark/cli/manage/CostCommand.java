@@ -77,8 +77,7 @@ public final class CostCommand implements Runnable {
             if (e.status() != 404) {
                 throw e;
             }
-            throw new CommandFailure(e.getMessage()
-                    + " Only a server reports its cost. An API Gateway does not, nor do the releases up to 0.3.0.");
+            throw new CommandFailure(e.getMessage() + " Only a server reports its cost. An API Gateway does not.");
         }
     }
 
@@ -118,7 +117,7 @@ public final class CostCommand implements Runnable {
                 "peak_write_units",
                 "peak_read_units");
         for (JsonNode address : cost.path("missing_servers")) {
-            listing.note("The bill lacks " + address.asText() + ": it has just started, or runs an earlier release.");
+            listing.note("The bill lacks " + address.asText() + ": it has just started.");
         }
     }
 

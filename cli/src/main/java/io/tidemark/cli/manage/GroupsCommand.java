@@ -64,7 +64,7 @@ public final class GroupsCommand implements Runnable {
     @Command(description = "show how far a group is behind in each partition")
     void lag(@Parameters(paramLabel = "GROUP") String group) {
         ApiClient api = connection.connect();
-        List<JsonNode> lags = GroupOffsets.backlog(api, group);
+        List<JsonNode> lags = api.list(path(group) + "/backlog");
         listing.print(lags, "topic_name", "partition_id", "current_offset", "log_end_offset", "lag", "client_id");
         long total = lags.stream().mapToLong(lag -> lag.path("lag").asLong()).sum();
         long withoutCommit =

@@ -18,7 +18,6 @@ import io.tidemark.client.split.SplitRead;
 import io.tidemark.record.Bytes;
 import java.io.PrintWriter;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,9 +77,6 @@ final class KeySearches {
         private final long limit;
         private final Consumer<Found> found;
 
-        /** A chain that takes over from splits returns their records again. */
-        private final Map<Integer, Long> lastOffsets = new HashMap<>();
-
         private long count;
 
         Search(ObjectNode query, SplitRead.Kind kind, long limit, Consumer<Found> found) {
@@ -135,13 +131,8 @@ final class KeySearches {
             if (!fields.path("lost").isEmpty()) {
                 throw new CommandFailure("Records were deleted meanwhile. Run the command again.");
             }
-            for (Found record : records) {
-                if (record.offset() > lastOffsets.getOrDefault(record.partition(), -1L)) {
-                    lastOffsets.put(record.partition(), record.offset());
-                    count++;
-                    found.accept(record);
-                }
-            }
+            count += records.size();
+            records.forEach(found);
             line.show(() -> "search " + searches + " of " + topic + ": " + count + " records"
                     + splits.map(running -> bytes.describe(running.progress())).orElse(""));
         }

@@ -166,7 +166,7 @@ public final class QuotasCommand implements Runnable {
         } catch (ApiRefusal e) {
             throw e.status() != 404
                     ? e
-                    : new CommandFailure("Only a server of release 0.6.0 or later has quotas. For the API on Lambda,"
+                    : new CommandFailure("Only a server has quotas. For the API on Lambda,"
                             + " set throttle or route_throttles in the Terraform module.");
         }
     }

@@ -153,7 +153,7 @@ public final class TablesCommand implements Runnable {
         listing.say(content + howToOpen(table));
     }
 
-    /** There are no offsets if a partition cannot be read, or if the server is of an earlier release. */
+    /** There are no offsets if a partition cannot be read. */
     private static boolean hasReached(JsonNode table, JsonNode goal) {
         JsonNode next = table.path("next_offsets");
         return table.path("lag").asText().equals("0")

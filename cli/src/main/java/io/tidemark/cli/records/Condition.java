@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -184,33 +183,6 @@ record Condition(String path, String operator, String typed) {
                 .toList();
     }
 
-    /** Returns lists that must all be met, for releases up to 0.6.0. These have only the operators of Lambda. */
-    private List<ArrayNode> allowedByLambda() {
-        return switch (operator) {
-            case "=" -> List.of(NODES.arrayNode().addAll(meanings()));
-            case "!=" -> meanings().stream().map(Condition::anythingBut).toList();
-            default -> List.of(NODES.arrayNode().add(numeric(operator, value())));
-        };
-    }
-
-    /** The operator of the filters takes only a text or a number. For true, false and null, this lists all the rest. */
-    private static ArrayNode anythingBut(JsonNode value) {
-        ArrayNode allowed = NODES.arrayNode();
-        if (value.isTextual() || value.isNumber()) {
-            return allowed.add(NODES.objectNode().set("anything-but", value));
-        }
-        Stream.of(NODES.booleanNode(true), NODES.booleanNode(false), NODES.nullNode())
-                .filter(other -> !other.equals(value))
-                .forEach(allowed::add);
-        return allowed.add(NODES.objectNode().put("prefix", ""))
-                .add(numeric("<", NODES.numberNode(0)))
-                .add(numeric(">=", NODES.numberNode(0)));
-    }
-
-    private static JsonNode numeric(String operator, JsonNode bound) {
-        return NODES.objectNode().set("numeric", NODES.arrayNode().add(operator).add(bound));
-    }
-
     /** A path leads into the value, unless it begins with another part of the record. */
     static String fullPath(String path) {
         return path.matches("(?s)key|value|(key|value|headers)\\..+") ? path : "value." + path;
@@ -252,9 +224,9 @@ record Condition(String path, String operator, String typed) {
     }
 
     /** Returns filters for the records that meet this condition, and also match one of these filters, if there are any. */
-    ArrayNode and(ArrayNode filters, List<Condition> conditions, boolean apiCompares, boolean ignoresCase) {
+    ArrayNode and(ArrayNode filters, List<Condition> conditions, boolean ignoresCase) {
         ArrayNode all = filters;
-        for (ArrayNode allowed : apiCompares ? allowedAmong(conditions) : allowedByLambda()) {
+        for (ArrayNode allowed : allowedAmong(conditions)) {
             ObjectNode pattern = pattern(path, ignoresCase ? inAnyCase(allowed) : allowed);
             all = NODES.arrayNode().add(all.isEmpty() ? pattern : pattern.set("$or", all));
         }

@@ -3,10 +3,7 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.search.Comparison;
 import io.tidemark.api.search.EventFilter;
-import io.tidemark.cli.client.ApiRefusal;
-import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,8 +58,6 @@ final class ConditionOptions {
             paramLabel = "point|comma",
             description = "how the records write numbers in texts: point for 1,200.5, or comma for 1.200,5")
     Optional<Mark> decimalMark = Optional.empty();
-
-    private volatile boolean apiCompares = true;
 
     enum Mark {
         POINT,
@@ -132,10 +126,6 @@ final class ConditionOptions {
                 .findFirst();
     }
 
-    boolean apiCompares() {
-        return apiCompares;
-    }
-
     Stream<Condition> conditions() {
         return where.stream().flatMap(option -> option.alternatives().stream()).flatMap(List::stream);
     }
@@ -172,31 +162,8 @@ final class ConditionOptions {
     private ArrayNode allOf(List<Condition> conditions, ArrayNode inner) {
         ArrayNode all = inner;
         for (Condition condition : conditions) {
-            all = condition.and(all, conditions, apiCompares, ignoresCase);
+            all = condition.and(all, conditions, ignoresCase);
         }
         return all;
-    }
-
-    /** Makes a request with the {@link #parameters}. Repeats it with others if the API is of 0.6.0. */
-    <T> T call(Function<Map<String, String>, T> request) {
-        try {
-            return request.apply(parameters());
-        } catch (ApiRefusal e) {
-            if (e.status() == 400
-                    && String.valueOf(e.getMessage()).contains("\"decimal_mark\"")
-                    && decimalMark.isPresent()) {
-                throw new CommandFailure("--decimal-mark needs an API of release 0.9.0 or later.");
-            }
-            boolean isUnknown = String.valueOf(e.getMessage()).contains("Unrecognized match type " + Comparison.NAME);
-            if (!isUnknown || !apiCompares || where.isEmpty()) {
-                throw e;
-            }
-            apiCompares = false;
-            spec.commandLine()
-                    .getErr()
-                    .println("tidemark: the API is of an older release, so --where can miss records: it compares no"
-                            + " text as a number or a time, and does not see the zeros of Protobuf");
-            return request.apply(parameters());
-        }
     }
 }

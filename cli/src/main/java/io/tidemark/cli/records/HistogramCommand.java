@@ -185,15 +185,13 @@ public final class HistogramCommand implements Runnable {
                         "zone",
                         times.zone().getId()))
                 .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
+        query.putAll(conditions.parameters());
         String path = range.source.path() + "/histogram";
         int maxParallel = parallel.requests;
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             while (true) {
                 ApiClient client = query.containsKey("page_token") ? api.patient() : api;
-                JsonNode histogram = conditions.call(selected -> {
-                    query.putAll(selected);
-                    return client.json(ApiCall.get(path, query));
-                });
+                JsonNode histogram = client.json(ApiCall.get(path, query));
                 heldBack.add(histogram);
                 if (!histogram.has("next_page_token") || (!isSearch() && !exact)) {
                     return histogram;

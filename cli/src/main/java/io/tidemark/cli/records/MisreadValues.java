@@ -12,9 +12,7 @@ import java.util.stream.Stream;
 /** Hints at texts that change the answer of a condition, although the API does not count them as uncompared. */
 record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
     Optional<String> hintFor(Condition condition) {
-        return conditions.apiCompares() && !condition.isKey()
-                ? keptUnread(condition).or(() -> thousands(condition))
-                : Optional.empty();
+        return condition.isKey() ? Optional.empty() : keptUnread(condition).or(() -> thousands(condition));
     }
 
     private Optional<String> keptUnread(Condition condition) {

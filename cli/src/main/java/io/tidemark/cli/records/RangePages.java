@@ -41,7 +41,6 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
     private Optional<ParallelRead<ReadRecord>> splits = Optional.empty();
     private Map<Integer, Long> passed = Map.of();
     private String splitToken = "";
-    private long uncomparedInSplits;
     private boolean hasSkipped;
 
     /**
@@ -109,17 +108,14 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
         try {
             MergedPage<ReadRecord> page = splits.orElseThrow().next(wanted);
             passed = page.passed();
-            uncomparedInSplits += page.fields().at("/uncompared/count").asLong();
             if (page.isLast()) {
                 close();
             }
             return new RecordPage(page.records(), page.fields(), 0);
         } catch (ChainNeeded e) {
-            // The chain goes on where the splits began, and counts their records again.
             close();
             maxParallel = 1;
             ObjectNode fields = JsonNodeFactory.instance.objectNode().put("next_page_token", splitToken);
-            fields.putObject("uncompared").put("count", -uncomparedInSplits);
             return new RecordPage(List.of(), fields, 0);
         }
     }
@@ -146,7 +142,6 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
                     seen,
                     maxParallel);
             splitToken = page.fields().path("next_page_token").asText();
-            uncomparedInSplits = 0;
             splits = Optional.of(new ParallelRead<>(this, read, wanted));
             return;
         }
@@ -183,10 +178,8 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
         return selection.filter().read(search -> {
             ObjectNode body = query.deepCopy().put("limit", selection.filter().isInApi() ? limit : PAGE_RECORDS);
             search.forEach(body::put);
-            return selection.conditions().call(selected -> {
-                selected.forEach(body::put);
-                return send.apply(selection.source().read(body));
-            });
+            selection.conditions().parameters().forEach(body::put);
+            return send.apply(selection.source().read(body));
         });
     }
 

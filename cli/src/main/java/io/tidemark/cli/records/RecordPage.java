@@ -41,20 +41,17 @@ record RecordPage(List<ReadRecord> records, JsonNode fields, int length) {
      */
     static RecordPage readRaw(ApiClient api, ApiCall call) {
         byte[] answer = api.bytes(call.withHeader("Accept", "application/octet-stream, application/json;q=0.5"));
-        Optional<BinaryRangePage> page = BinaryRangePage.decode(Bytes.wrap(answer));
-        if (page.isEmpty()) {
-            // An older release answers with JSON.
-            return parse(answer);
-        }
+        BinaryRangePage page = BinaryRangePage.decode(Bytes.wrap(answer))
+                .orElseThrow(() -> new CommandFailure("The answer is not a list of records."));
         List<ReadRecord> records = new ArrayList<>();
-        for (RangeRecord found : page.get().records()) {
+        for (RangeRecord found : page.records()) {
             if (found.isTooLarge()) {
                 // JSON has room for a longer text.
                 return parse(api.bytes(call));
             }
             records.add(rawRecord(found));
         }
-        return new RecordPage(records, api.parse(page.get().progress().toByteArray()), answer.length);
+        return new RecordPage(records, api.parse(page.progress().toByteArray()), answer.length);
     }
 
     private static ReadRecord rawRecord(RangeRecord found) {

@@ -93,19 +93,16 @@ final class TextFilter {
         return new RecordPage(matches, page.fields(), page.length());
     }
 
-    /** Releases up to 0.4.0 do not know the parameters, and a URL has no room for a very long text. */
+    /** A URL has no room for a very long text. */
     private void searchHereAfter(ApiRefusal refusal) {
-        boolean isUnknown =
-                refusal.status() == 400 && String.valueOf(refusal.getMessage()).contains(" unknown ");
-        if (!isUnknown && refusal.status() != 414) {
+        if (refusal.status() != 414) {
             throw refusal;
         }
         if (!searchesHere.getAndSet(true) && scope != RecordSearch.Scope.STORED) {
             spec.commandLine()
                     .getErr()
-                    .println("tidemark: "
-                            + (isUnknown ? "the API is of an older release" : "the text is too long for a URL")
-                            + ", so --grep looks only into the stored keys and values");
+                    .println(
+                            "tidemark: the text is too long for a URL, so --grep looks only into the stored keys and values");
         }
     }
 }

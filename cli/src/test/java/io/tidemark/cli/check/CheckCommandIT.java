@@ -364,17 +364,6 @@ class CheckCommandIT {
         assertOnlyValueIsSkipped("Add POST on values to your policy");
     }
 
-    @Exhaustive
-    @ParameterizedTest
-    @CsvSource({"404, Not Found", "403, Missing Authentication Token"})
-    @Nightly
-    void releaseBeforeTheRouteValuesSkipsThatLine(int status, String message) {
-        gateway.refuse(status, message, request -> request.contains("/values"));
-        gateway.rewrite(text -> text.replace("%22compare%22", "%22unknown%22"));
-
-        assertOnlyValueIsSkipped("older than 0.7.0");
-    }
-
     private void assertOnlyValueIsSkipped(String reason) {
         CommandResult result = check();
 

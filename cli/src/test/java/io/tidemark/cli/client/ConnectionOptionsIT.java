@@ -7,10 +7,8 @@ import io.tidemark.Nightly;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
 import java.io.BufferedReader;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -63,25 +61,18 @@ class ConnectionOptionsIT {
     }
 
     @Test
-    void socksProxyIsIgnoredWithOneWarning() {
+    void socksProxyIsRefusedWithoutItsPassword() {
         // With the cluster in the URL, nothing is sent.
         Map<String, String> variables = Map.of(
                 "TIDEMARK_URL",
                 "http://tidemark.test/v3/clusters/c",
                 "HTTP_PROXY",
                 "socks5://ann:secret@proxy.test:1080");
-        PrintStream before = System.err;
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
-        try {
-            new ConnectionOptions().connect(variables).registry();
-        } finally {
-            System.setErr(before);
-        }
 
-        assertThat(err.toString(StandardCharsets.UTF_8))
-                .containsOnlyOnce("ignoring the proxy. HTTP_PROXY")
-                .doesNotContain("secret");
+        assertThatThrownBy(() -> new ConnectionOptions().connect(variables))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContainingAll("HTTP_PROXY must look like", "NO_PROXY")
+                .hasMessageNotContaining("secret");
     }
 
     @Test

@@ -46,8 +46,6 @@ public final class UnreliableProxy implements AutoCloseable {
         /** Answers 500, which ends a command. */
         FAIL_BEFORE,
         FAIL_AFTER,
-        /** Answers 404, like an earlier release that lacks the route. */
-        NOT_FOUND,
         /** Forwards the request and answers 504, like a gateway that has waited too long. */
         LOSE_ANSWER
     }
@@ -135,8 +133,8 @@ public final class UnreliableProxy implements AutoCloseable {
                         .forEach(value -> request.header(name, value));
             }
             Fate fate = fates.apply(requests.incrementAndGet());
-            if (fate == Fate.FAIL_BEFORE || fate == Fate.NOT_FOUND) {
-                exchange.sendResponseHeaders(fate == Fate.NOT_FOUND ? 404 : 500, -1);
+            if (fate == Fate.FAIL_BEFORE) {
+                exchange.sendResponseHeaders(500, -1);
                 return;
             }
             HttpResponse<byte[]> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());

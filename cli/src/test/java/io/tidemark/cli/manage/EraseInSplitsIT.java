@@ -106,19 +106,6 @@ final class EraseInSplitsIT {
 
     @Test
     @Exhaustive
-    void olderApiInTheMiddleOfTheSplitsCountsNoRecordTwice() {
-        AtomicInteger splits = new AtomicInteger();
-        proxy.rewrite(text -> text.contains("max_bytes") && splits.incrementAndGet() % 7 == 0
-                ? text.replace("max_bytes", "other")
-                : tiny(text));
-        proxy.rewriteAnswers(text -> text.replace("field \\\"other", "field \\\"max_bytes"));
-
-        assertThat(erase()).isEqualTo(expected());
-        assertThat(splits).hasValueGreaterThanOrEqualTo(14);
-    }
-
-    @Test
-    @Exhaustive
     void refusedSplitFailsAndWritesNothing() {
         AtomicInteger splits = new AtomicInteger();
         failIf(403, request -> request.contains("max_bytes") && splits.incrementAndGet() == 5);

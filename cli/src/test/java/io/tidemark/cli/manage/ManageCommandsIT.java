@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class ManageCommandsIT {
     @AutoClose
@@ -164,22 +162,6 @@ class ManageCommandsIT {
         assertThat(run("groups lag slow --format table"))
                 .containsPattern("partly +0 +3 +3\npartly +1 +1 +3 +2\n")
                 .contains("5 records behind", "without a commit");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"FORWARD, 2", "NOT_FOUND, 5"})
-    @Exhaustive
-    void lagIsTheSameOnAServerWithoutItsRoute(Fate ofRoute, int requests) throws IOException {
-        String name = "lag-" + requests;
-        writeThreeDaysToTwoPartitions(name);
-        run("groups seek " + name + " " + name + " --offset 1 --partition 1");
-        try (UnreliableProxy proxy =
-                new UnreliableProxy(SERVER.url().toString(), n -> n == 2 ? ofRoute : Fate.FORWARD)) {
-            assertThat(CommandResult.of("groups", "lag", name, "--format=table", "--url=" + proxy.url())
-                            .out())
-                    .containsPattern(" +0 +3 +3\n" + name + " +1 +1 +3 +2\n");
-            assertThat(proxy.requests()).isEqualTo(requests);
-        }
     }
 
     @Test

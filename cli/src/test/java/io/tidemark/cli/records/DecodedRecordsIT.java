@@ -14,8 +14,6 @@ import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ConnectionOptions;
-import io.tidemark.cli.client.UnreliableProxy;
-import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -133,22 +131,6 @@ final class DecodedRecordsIT {
         run("write", topic, "ä".repeat(30_000));
 
         assertThat(grep(command, "Ä".repeat(20_000), "-i")).containsExactly(2);
-    }
-
-    /** The proxy renames the parameters, so that the server refuses them as a release without them does. */
-    @ParameterizedTest
-    @ValueSource(strings = {"read", "tail"})
-    void grepSearchesTheStoredBytesOfAnOlderRelease(String command) throws IOException {
-        run("write", topic, "no. 4711");
-        try (UnreliableProxy proxy = new UnreliableProxy(server.url().toString(), any -> Fate.FORWARD)) {
-            proxy.rewrite(request -> request.replace("search", "later"));
-
-            CommandResult result =
-                    CommandResult.of(command, topic, "--grep=4711", "-n1", "--format=value", "--url=" + proxy.url());
-
-            assertThat(result.out()).isEqualTo("no. 4711\n");
-            assertThat(result.err()).hasLineCount(1).contains("older release");
-        }
     }
 
     private List<Integer> grep(String command, String text, String... more) {

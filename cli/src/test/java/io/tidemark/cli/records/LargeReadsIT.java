@@ -210,21 +210,6 @@ class LargeReadsIT {
         assertThat(run("read", "events")).isEqualTo(new CommandResult(0, expected, ""));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--order=time", "--newest", "--where=n>50"})
-    void olderApiInTheMiddleOfTheSplitsBringsBackTheChain(String option) {
-        CommandResult expected = run("read", "events", option);
-        AtomicInteger splits = new AtomicInteger();
-        proxy.rewrite(text -> tiny(text)
-                .replace(
-                        "\"max_bytes\"",
-                        text.contains("max_bytes") && splits.incrementAndGet() > 9 ? "\"other\"" : "\"max_bytes\""));
-        proxy.rewriteAnswers(text -> text.replace("field \\\"other", "field \\\"max_bytes"));
-
-        assertThat(run("read", "events", option)).isEqualTo(expected);
-        assertThat(splits).hasValueGreaterThan(9);
-    }
-
     @Test
     void readWithAnEndIsNotFinishedWhileATransactionHoldsRecordsBack() {
         Topic topic = create("held");
@@ -281,18 +266,6 @@ class LargeReadsIT {
                                 .toArray(String[]::new)));
         assertThat(result.err()).contains("12 records were left out");
         assertThat(count("page_token")).isGreaterThan(10);
-    }
-
-    @Test
-    void histogramGoesOnWithTheChainIfAnOlderApiRefusesThePlan() {
-        proxy.rewrite(text -> text.contains("/histogram") && !text.contains("page_token")
-                ? text + "&split_bytes=1&limit=1"
-                : text.replace("split_bytes=", "other="));
-        proxy.rewriteAnswers(text -> text.replace("\\\"other", "\\\"split_bytes"));
-
-        assertThat(run("histogram", "events", "--where=n>0"))
-                .isEqualTo(CommandResult.of("histogram", "events", "--where=n>0", "--url=" + SERVER.url()));
-        assertThat(count("split_bytes")).isEqualTo(1);
     }
 
     @Test

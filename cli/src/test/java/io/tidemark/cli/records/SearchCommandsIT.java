@@ -271,22 +271,6 @@ class SearchCommandsIT {
     }
 
     @Test
-    void decimalMarkFailsOnAnOlderApi() throws IOException {
-        try (UnreliableProxy old = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
-            old.refuse(
-                    400,
-                    "The body has the unknown field \\\"decimal_mark\\\"",
-                    request -> request.contains("decimal_mark"));
-
-            CommandResult result = CommandResult.of(
-                    "read", "paid", "--where=amount>1", "--grep=A", "--decimal-mark=point", "--url=" + old.url());
-
-            assertThat(result.status()).isOne();
-            assertThat(result.err()).hasLineCount(1).contains("needs an API of release 0.9.0");
-        }
-    }
-
-    @Test
     void longKeyIsNotShownWithTheSchemaOfAnotherTopic() {
         assertThat(run("read", "longs").out()).hasLineCount(2).doesNotContain("decoded_key");
     }
@@ -296,22 +280,6 @@ class SearchCommandsIT {
         run("load", "sample", "../docs/sample/orders.csv");
 
         assertThat(offsets(run("read", "sample", "--where=price>10"))).isEqualTo("0 2 3");
-    }
-
-    @Test
-    void olderApiGetsTheOperatorsOfLambdaWithAWarning() throws IOException {
-        try (UnreliableProxy old = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
-            old.refuse(400, "Unrecognized match type compare", request -> request.contains("compare"));
-
-            CommandResult read = CommandResult.of("read", "shop", "--where=sum>5 and paid!=true", "--url=" + old.url());
-            CommandResult count =
-                    CommandResult.of("histogram", "shop", "--where=sum=5", "--buckets=1", "--url=" + old.url());
-
-            assertThat(offsets(read)).isEqualTo("1 2");
-            assertThat(count.out()).contains("\"at_least\":1,");
-            assertThat(List.of(read.err(), count.err()))
-                    .allSatisfy(err -> assertThat(err).hasLineCount(1).contains("older release"));
-        }
     }
 
     @Test

@@ -192,7 +192,7 @@ final class ShuffledSplits {
                             () -> scheduler.failed(call, new IllegalStateException("lost"), Trouble.TEMPORARY, nowMs));
         } catch (Refusal e) {
             // Without the sentence, only the name can tell of damage.
-            Trouble trouble = Trouble.of(new IllegalStateException(), 500, e.name, /* isTemporary= */ false);
+            Trouble trouble = Trouble.of(500, e.name, /* isTemporary= */ false);
             scheduler.failed(call, e, trouble, nowMs);
         }
     }

@@ -127,10 +127,6 @@ final class ConditionalWriter extends Writer {
             try {
                 return api().send("POST", api().cluster() + path() + ":batch", headers, body, true, api().timeout());
             } catch (TidemarkException e) {
-                if (e.lacksField("condition")) {
-                    throw new TidemarkException(
-                            "unlessChanged needs a server of release 0.7.0 or later.", 400, "", false, false);
-                }
                 int code = e.field("error_code").asInt();
                 mayRepeatACall &= !AFTER_KEY_LOOKUP.contains(code);
                 boolean isUnanswered = e.status() == 0 || e.status() == 429 || e.status() >= 500;

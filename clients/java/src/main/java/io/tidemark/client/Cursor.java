@@ -73,17 +73,12 @@ record Cursor(
     }
 
     private String text() {
-        if (isBackward() && !isCaughtUp && topicId.isEmpty()) {
-            throw new TidemarkException(
-                    "The cursor of a read that is newest first needs a server of release 0.7.0 or later.");
-        }
         ObjectNode json = Json.object()
                 .put("topic", topic)
                 .put("token", token.orElse(null))
                 .put("caught_up", isCaughtUp);
         json.putPOJO("query", query).putPOJO("seen", seen);
         topicId.ifPresent(id -> json.put("topic_id", id));
-        // Earlier clients refuse the form with "back". They would skip the wrong records.
         return encode(isBackward() ? Json.object().putPOJO("back", json) : json);
     }
 

@@ -77,8 +77,7 @@ final class MergedPages implements SplitApi<Fields> {
     @Override
     public Trouble troubleOf(RuntimeException failure) {
         return failure instanceof TidemarkException refusal
-                ? Trouble.of(
-                        failure, refusal.status(), refusal.field("error_name").asText(), refusal.isTemporary())
+                ? Trouble.of(refusal.status(), refusal.field("error_name").asText(), refusal.isTemporary())
                 : Trouble.FINAL;
     }
 }

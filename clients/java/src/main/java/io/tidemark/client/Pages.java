@@ -18,7 +18,7 @@ final class Pages {
     private final boolean readsOneSplit;
     private final boolean keepsTrying;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private long maxWaitMs;
+    private final long maxWaitMs;
     private boolean keepsChain;
 
     /** Turns false for good when a record needs the JSON form. */
@@ -49,15 +49,7 @@ final class Pages {
             try {
                 return found.or(() -> Optional.of(request(request, mayWait ? maxWaitMs : 0, caller)));
             } catch (TidemarkException e) {
-                if (maxWaitMs > 0 && e.lacksField("max_wait_ms")) {
-                    maxWaitMs = 0;
-                } else if (e.lacksField("exact_key")) {
-                    throw new TidemarkException(
-                            "exactKey needs a server of release 0.8.0 or later.", 400, "", false, false);
-                } else if (e.lacksField("decimal_mark")) {
-                    throw new TidemarkException(
-                            "decimalMark needs a server of release 0.9.0 or later.", 400, "", false, false);
-                } else if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
+                if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
                     throw e;
                 } else if (!isEnded(caller)) {
                     Api.LOG.log(Level.WARNING, "The follower goes on after this error: " + e.reason());

@@ -198,13 +198,6 @@ public final class Queue {
                     Level.WARNING,
                     "The queue may also deliver aborted records, because read_committed cannot be set: " + e.reason());
         }
-        try {
-            api.json("PUT", path, Json.object().put("start", "earliest").put("retry_backoff_ms", BACKOFF_MS));
-        } catch (TidemarkException e) {
-            if (!e.lacksField("retry_backoff_ms")) {
-                throw e;
-            }
-            api.json("PUT", path, Map.of("start", "earliest"));
-        }
+        api.json("PUT", path, Json.object().put("start", "earliest").put("retry_backoff_ms", BACKOFF_MS));
     }
 }

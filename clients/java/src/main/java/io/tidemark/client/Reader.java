@@ -181,7 +181,7 @@ final class Reader implements Iterator<TopicRecord> {
         moveTo(cursors, 0);
         // It begins when the program has gone on to a second page, so a small read costs no further request.
         int size = fetched.records().size();
-        pagesWithRecords += size > 0 && !(follows && start.token().isEmpty()) ? 1 : 0;
+        pagesWithRecords += size > 0 ? 1 : 0;
         boolean hasMore = fetched.nextToken().isPresent() && !fetched.isCaughtUp() && left > size;
         if (pagesWithRecords > 1 && size > 0 && hasMore && !pages.isSplit() && !splitsAfter(fetched, Long.MAX_VALUE)) {
             pages.fetchAhead(request(start.at(fetched.nextToken(), false), left - size));
@@ -191,10 +191,6 @@ final class Reader implements Iterator<TopicRecord> {
     private ObjectNode request(Cursor start, long wanted) {
         ObjectNode request = start.query().deepCopy().put("follow", follows || (canResume && !start.isBackward()));
         start.token().ifPresent(token -> request.put("page_token", token));
-        // Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
-        if (follows && start.token().isEmpty()) {
-            return request.put("limit", 1);
-        }
         // Small pages would take long to pass what an earlier run has seen. Backwards they only double, because
         // each later step of a scroll would fetch a full page again.
         boolean hasLimit = (skipped == 0 || start.isBackward()) && wanted <= Integer.MAX_VALUE;

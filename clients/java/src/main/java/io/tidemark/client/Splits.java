@@ -61,14 +61,7 @@ public final class Splits extends AbstractList<String> {
                 return new Splits(read, Stream.of(Optional.empty()), 1, page.heldBack());
             }
         }
-        try {
-            return ofPlans(pages, read, fetch(pages, request.put("split_bytes", SMALLEST_BYTES)));
-        } catch (TidemarkException e) {
-            if (e.lacksField("split_bytes")) {
-                return new Splits(read, Stream.of(Optional.empty()), 1, Map.of());
-            }
-            throw e;
-        }
+        return ofPlans(pages, read, fetch(pages, request.put("split_bytes", SMALLEST_BYTES)));
     }
 
     /** @param first has one split, and estimates the size of the rest */

@@ -74,13 +74,4 @@ public class TidemarkException extends RuntimeException {
     String reason() {
         return String.valueOf(getMessage());
     }
-
-    /** Returns whether an earlier release has refused a request because it does not know this field. */
-    boolean lacksField(String name) {
-        if (body.has("error_name")) {
-            return field("error_name").asText().equals("UNKNOWN_FIELD")
-                    && field("field").asText().equals(name);
-        }
-        return status == 400 && reason().contains("unknown field \"" + name + '"');
-    }
 }

@@ -58,7 +58,6 @@ final class Worker {
     private int failures;
     private int hanging;
     private boolean mayCreate = true;
-    private boolean sendsReasons = true;
     private boolean wasInterrupted;
     private Optional<TidemarkException> fatal = Optional.empty();
 
@@ -274,16 +273,14 @@ final class Worker {
         for (Outcome outcome : finished) {
             ObjectNode entry = all.addObject().put("lock", outcome.lock()).put("type", outcome.type());
             entry.putArray("offsets").add(outcome.call().record().offset());
-            outcome.reason().filter(any -> sendsReasons).ifPresent(reason -> entry.put("reason", reason));
+            outcome.reason().ifPresent(reason -> entry.put("reason", reason));
         }
         return request;
     }
 
     private void recover(TidemarkException error, List<String> renewed) {
         boolean mayGoOn = !running.isEmpty() || !(mayCreate || isEnding());
-        if (sendsReasons && error.lacksField("reason")) {
-            sendsReasons = false;
-        } else if (mayCreate && error.is("RESOURCE_NOT_FOUND")) {
+        if (mayCreate && error.is("RESOURCE_NOT_FOUND")) {
             mayCreate = false;
             queue.create();
         } else if (error.isOutage() && mayGoOn) {

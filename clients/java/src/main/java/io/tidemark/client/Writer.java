@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -38,15 +36,6 @@ sealed class Writer permits ConditionalWriter {
 
     private static final String OTHER_VERSION = "An earlier call with this idempotency key has stored other bytes. They"
             + " may be this record, in an earlier version of its schema.";
-
-    // Releases before 0.8.0 give no error_name, but these sentences.
-    private static final String USED_KEY = "An earlier request with this Idempotency-Key";
-    private static final Pattern TOO_MANY =
-            Pattern.compile("Only the first .* max\\.message\\.bytes is (\\d+)\\.( Each fits alone)?");
-
-    /** Release 0.5.0 says this of any batch, and later ones of a single record. */
-    private static final Pattern TOO_LARGE =
-            Pattern.compile("(?i)the batch has \\d+ bytes, max\\.message\\.bytes allows (\\d+)");
 
     private final Api api;
     private final String path;
@@ -228,23 +217,12 @@ sealed class Writer permits ConditionalWriter {
                 : failures.stream().anyMatch(Writer::blamesARecord);
     }
 
-    /** Returns whether the record has failed only because the request is too large. */
+    /** Returns whether only the request is too large. A gateway says that with a bare status. */
     private static boolean isOnlyTooMany(Failure failure) {
-        TidemarkException error = failure.error();
-        if (error.field("error_name").isTextual()) {
-            return error.field("error_name").asText().equals("TOO_MANY_RECORDS");
-        }
-        if (error.kafkaError().isEmpty()) {
-            return error.status() == 413 || error.reason().endsWith("send the rest in another request.");
-        }
-        Matcher limit = TOO_LARGE.matcher(error.reason());
-        if (limit.lookingAt()) {
-            return failure.entry().encoded().size() + BATCH_FRAME_BYTES <= Long.parseLong(limit.group(1));
-        }
-        Matcher found = TOO_MANY.matcher(error.reason());
-        // Releases before 0.7.0 do not say whether each record fits.
-        return found.lookingAt()
-                && (found.group(2) != null || failure.entry().encoded().size() <= Long.parseLong(found.group(1)));
+        JsonNode name = failure.error().field("error_name");
+        return name.isTextual()
+                ? name.asText().equals("TOO_MANY_RECORDS")
+                : failure.error().status() == 413;
     }
 
     /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
@@ -327,8 +305,7 @@ sealed class Writer permits ConditionalWriter {
             hasWarned = true;
             Api.LOG.log(Level.WARNING, report.path("warning").asText());
         }
-        String name = report.path("error_name")
-                .asText(nameOfUsedKey(report.path("message").asText()));
+        String name = report.path("error_name").asText();
         isKeyReused |= name.equals("IDEMPOTENCY_KEY_REUSED");
         hasMetEarlierCall |= isKeyReused || name.equals("IDEMPOTENCY_KEY_HAS_RECORDS");
         String kafkaError = report.path("kafka_error").asText();
@@ -341,13 +318,6 @@ sealed class Writer permits ConditionalWriter {
                         code / 100 == 503 || kafkaError.equals("OPERATION_NOT_ATTEMPTED"),
                         code / 100 == 500 || kafkaError.equals("REQUEST_TIMED_OUT"),
                         report));
-    }
-
-    private static String nameOfUsedKey(String message) {
-        if (message.startsWith(USED_KEY + " had another number")) {
-            return "IDEMPOTENCY_KEY_REUSED";
-        }
-        return message.startsWith(USED_KEY) ? "IDEMPOTENCY_KEY_HAS_RECORDS" : "";
     }
 
     void fail(long number, NewRecord record, TidemarkException error) {

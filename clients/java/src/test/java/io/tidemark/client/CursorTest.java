@@ -43,18 +43,16 @@ final class CursorTest {
 
     @Test
     void cursorInsideAPageSkipsWhatWasSeen() {
-        api.page("'b'", fields(0, "'v'", ""));
         for (int i = 0; i < 2; i++) {
-            api.page("'c'", fields(1, "'v'", ""), fields(2, "'v'", ""));
+            api.page("'c','page_token':'b'", fields(1, "'v'", ""), fields(2, "'v'", ""));
         }
         Iterator<TopicRecord> records =
                 api.topic.follow(Query.all().search("v")).iterator();
-        records.next();
 
         Query rest = Query.all().cursor(records.next().cursor());
 
         assertThat(api.topic.follow(rest).iterator().next().offset()).isEqualTo(2);
-        assertThat(tokens()).containsExactly("", "b", "b");
+        assertThat(tokens()).containsExactly("", "b");
         assertThat(api.last().path("search").asText()).isEqualTo("v");
     }
 

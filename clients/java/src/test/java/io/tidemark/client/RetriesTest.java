@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RetriesTest {
-    private static final String TOO_LARGE = "{'error_code':41300,'kafka_error':'MESSAGE_TOO_LARGE','message':'";
-    private static final String TOO_MANY = TOO_LARGE + "Only the first 1 fit; max.message.bytes is 100.";
+    private static final String TOO_LARGE = "{'error_code':41300,'error_name':'TOO_LARGE'}";
+    private static final String TOO_MANY = "{'error_code':41300,'error_name':'TOO_MANY_RECORDS'}";
 
     @AutoClose
     private final ScriptedApi api = new ScriptedApi();
@@ -63,14 +63,22 @@ final class RetriesTest {
 
     @Test
     void ownKeyHalvesRecordsThatFitAlone() {
-        api.answer(200, (TOO_MANY + " Each fits alone.'}\n").repeat(2));
+        api.answer(200, (TOO_MANY + "\n").repeat(2));
 
         assertThat(job.writeAll(List.of("a", "x".repeat(200)))).isEqualTo(2);
         assertThat(api.keys()).containsExactly("job-1", "job-2", "job-3");
     }
 
+    @Test
+    void ownKeyHalvesAfterTheBareStatusOfAGateway() {
+        api.answer(413, "{'message':'Request Too Long'}");
+
+        assertThat(job.writeAll(List.of("a", "b"))).isEqualTo(2);
+        assertThat(api.keys()).containsExactly("job-1", "job-2", "job-3");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {TOO_LARGE + "Record 2 is too large'}", TOO_MANY + " Send fewer.'}", "{'error_code':42200}"})
+    @ValueSource(strings = {TOO_LARGE, "{'error_code':42200}"})
     void ownKeyDoesNotHalveAroundABadRecord(String report) {
         api.answer(200, (report + "\n").repeat(2));
 

@@ -37,7 +37,7 @@ public final class ParallelRead<R extends PlacedRecord> implements AutoCloseable
     /**
      * Returns the next page, with at most this many records. An interrupt stays set, and does not end the wait.
      *
-     * @throws ChainNeeded if the splits end early
+     * @throws ChainNeeded instead of the first page, if the splits would be slower
      * @throws RuntimeException what {@link SplitApi#send} has thrown, in its turn
      */
     public synchronized MergedPage<R> next(long wanted) {

@@ -61,8 +61,6 @@ public interface SplitApi<R> {
         TEMPORARY,
         /** A damaged batch or a missing object, which stops only its partition. */
         DAMAGE,
-        /** An API before 0.10.0 has answered, as during an upgrade. */
-        OLDER_API,
         FINAL;
 
         /**
@@ -70,20 +68,14 @@ public interface SplitApi<R> {
          * @param errorName the field {@code error_name} of the answer, or an empty text
          * @param isTemporary whether the status or the connection allows another try
          */
-        public static Trouble of(RuntimeException failure, int status, String errorName, boolean isTemporary) {
-            String message = String.valueOf(failure.getMessage());
-            // Release 0.10.0 gives no name, but one of two sentences that begin in this way.
-            if (errorName.isEmpty()
-                    ? message.matches("(?s)Partition \\d+ cannot be read.*")
-                    : errorName.equals("PARTITION_DAMAGED")) {
+        public static Trouble of(int status, String errorName, boolean isTemporary) {
+            if (errorName.equals("PARTITION_DAMAGED")) {
                 return DAMAGE;
             }
             if (isTemporary) {
                 return status == 429 ? THROTTLED : TEMPORARY;
             }
-            boolean isUnknown =
-                    message.matches("(?s).*(unknown field \"(split|max)_bytes\"|\"(split_bytes|limit)\" is unknown).*");
-            return isUnknown ? OLDER_API : FINAL;
+            return FINAL;
         }
     }
 }

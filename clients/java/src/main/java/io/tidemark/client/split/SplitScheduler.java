@@ -310,8 +310,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         }
     }
 
-    public void failed(Call<R> call, RuntimeException error, Trouble trouble, long nowMs) {
-        RuntimeException failure = trouble == Trouble.OLDER_API ? new ChainNeeded() : error;
+    public void failed(Call<R> call, RuntimeException failure, Trouble trouble, long nowMs) {
         isPlanning &= call.split.isPresent();
         if (trouble == Trouble.TEMPORARY || trouble == Trouble.THROTTLED) {
             pace.failed(call.halvings, trouble == Trouble.THROTTLED, nowMs);

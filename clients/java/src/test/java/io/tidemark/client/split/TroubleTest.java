@@ -9,18 +9,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TroubleTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        PARTITION_DAMAGED | Other words.                                  | 500 | DAMAGE
-        PARTITION_DAMAGED | Other words.                                  | 503 | DAMAGE
-        ''                | Partition 3 cannot be read at offset 7. Why.  | 500 | DAMAGE
-        ''                | Partition 3 cannot be read: an object is gone | 503 | DAMAGE
-        A_LATER_NAME      | Partition 3 cannot be read: not yet           | 503 | TEMPORARY
-        ''                | The store could not be reached.               | 503 | TEMPORARY
-        ''                | Too Many Requests                             | 429 | THROTTLED
-        UNKNOWN_FIELD     | The body has the unknown field "split_bytes"  | 400 | OLDER_API
-        ''                | The page token is damaged                     | 400 | FINAL
+        PARTITION_DAMAGED | 500 | DAMAGE
+        PARTITION_DAMAGED | 503 | DAMAGE
+        A_LATER_NAME      | 503 | TEMPORARY
+        ''                | 503 | TEMPORARY
+        ''                | 429 | THROTTLED
+        UNKNOWN_FIELD     | 400 | FINAL
         """)
-    void nameDecidesAndTheSentenceCountsOnlyWithoutOne(String name, String message, int status, Trouble expected) {
-        assertThat(Trouble.of(new IllegalStateException(message), status, name, status == 429 || status == 503))
-                .isEqualTo(expected);
+    void nameDecidesAndThenTheStatus(String name, int status, Trouble expected) {
+        assertThat(Trouble.of(status, name, status == 429 || status == 503)).isEqualTo(expected);
     }
 }
