@@ -24,6 +24,9 @@ COMMAND = re.compile(r"^  (?!tidemark\b)([a-z][\w-]*)(?:, [\w-]+)*  +\S", re.MUL
 OPTION = re.compile(r"^(?:  -\w, | {6})(--[\w-]+).*\n(?: {8,}(?!--[\w-]+(?:=\S+)?(?:  |$))\S.*\n)*", re.MULTILINE)
 # An option that has the same words in so many commands is printed only once.
 COMMON = 10
+# If a command has so many options of an earlier one, it only names them.
+REPEATED = 3
+BARE_ARGUMENT = re.compile(r"^ {6}\[?[A-Z]+]? *\n", re.MULTILINE)
 
 STRING = r'"(?:[^"\\]|\\.)*"'
 SERVER_METRIC = re.compile(rf'(\.name\()?"(tidemark_\w+)"(?:\)\s*\.help\(|,)\s*({STRING}(?:\s*\+\s*{STRING})*)')
@@ -56,13 +59,28 @@ def commands() -> Iterator[str]:
 
     yield f"\n```text\n{texts.pop('')}```\n"
     yield "\n## Common options\n\n```text\n" + "".join(option[0] for option in common.values()) + "```\n"
+    yield "\nA subcommand also has the common options of its command.\n"
+    printed: dict[str, set[str]] = {}
     for name, text in texts.items():
-        shared = [f"`{option[1]}`" for option in OPTION.finditer(text) if words_of(option) in common]
-        own = OPTION.sub(lambda option: "" if words_of(option) in common else option[0], text)
-        own = re.sub(r"\n{3,}", "\n\n", own).rstrip()
-        yield f"\n{'###' if ' ' in name else '##'} {name}\n\n```text\n{own}\n```\n"
-        if shared := [option for option in shared if option != "`--help`"]:
-            yield f"\n[Common options](#common-options): {', '.join(shared)}.\n"
+        own = {words_of(option): option[1] for option in OPTION.finditer(text)}
+        inherited = {words_of(option) for option in OPTION.finditer(texts.get(name.rpartition(" ")[0], ""))}
+        elsewhere = {"[Common options](#common-options)": own.keys() & common.keys() - inherited}
+        earlier = max(printed, key=lambda other: len(printed[other] & own.keys()), default="")
+        repeated = printed.get(earlier, set()) & own.keys()
+        if len(repeated) >= REPEATED:
+            elsewhere[f"As in [{earlier}](#{earlier.replace(' ', '-')})"] = repeated
+        printed[name] = own.keys() - set(common).union(*elsewhere.values())
+
+        yield f"\n{'###' if ' ' in name else '##'} {name}\n\n```text\n{with_only(printed[name], text)}\n```\n"
+        for place, there in elsewhere.items():
+            if names := [f"`{option}`" for words, option in own.items() if words in there and option != "--help"]:
+                yield f"\n{place}: {', '.join(names)}.\n"
+
+
+def with_only(options: set[str], text: str) -> str:
+    """Returns a help without its other options, and without the arguments that have no description."""
+    text = OPTION.sub(lambda option: option[0] if words_of(option) in options else "", text)
+    return re.sub(r"\n{3,}", "\n\n", BARE_ARGUMENT.sub("", text)).rstrip()
 
 
 def function_metrics() -> Iterator[tuple[str, str, str]]:
