@@ -20,6 +20,9 @@ final class LoadNotes {
     static final String TOPIC = "tidemark-loads";
     static final String PARTITION = ApiCall.topicPath(TOPIC) + "/partitions/0";
 
+    /** Begins each query for notes. Another program's open transaction must not hide a note, not even from its writer. */
+    static final String ALL_NOTES = "?isolation_level=read_uncommitted";
+
     /** So many notes of this topic are worth a summary. So are ten times as many of all topics, which the server scans. */
     static final int SUMMARY_STEP = 100;
 
@@ -107,9 +110,9 @@ final class LoadNotes {
         JsonNode page;
         do {
             // Summaries store page tokens, which fit only this query.
-            page = api.json(ApiCall.get(
-                    ApiCall.topicPath(TOPIC) + "/records",
-                    Map.of("partition", "0", "follow", "true", "contains", target.id(), "page_token", pageToken)));
+            page = api.json(ApiCall.get(ApiCall.topicPath(TOPIC) + "/records" + ALL_NOTES
+                    + "&partition=0&follow=true&contains=" + ApiCall.encode(target.id()) + "&page_token="
+                    + ApiCall.encode(pageToken)));
             for (JsonNode record : page.path("data")) {
                 JsonNode note = record.at("/value/data");
                 if (NoteSummary.isHead(note, target)) {
