@@ -20,8 +20,8 @@ public final class ThrottlingRetry {
 
     private static final Backoff BRIEF_BACKOFF = new Backoff(Duration.ofMillis(25), Duration.ofMillis(400));
 
-    private static final int PATIENT_ATTEMPTS = 10;
-    private static final Backoff PATIENT_BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
+    private static final OutageRetry PATIENT =
+            new OutageRetry(10, new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10)));
 
     private final RuntimeEnvironment environment;
     private final Backoff backoff;
@@ -61,18 +61,7 @@ public final class ThrottlingRetry {
 
     /** For long commands: repeats a call also after an outage, when it may have taken effect. */
     public static <T> T patiently(RuntimeEnvironment environment, Supplier<T> call) {
-        for (int tries = 1; ; tries++) {
-            try {
-                return call.get();
-            } catch (StoreUnavailableException e) {
-                if (tries == PATIENT_ATTEMPTS
-                        || (e.kind() != StoreUnavailableException.Kind.THROTTLED
-                                && e.kind() != StoreUnavailableException.Kind.OUTAGE)) {
-                    throw e;
-                }
-                environment.sleeper().sleep(PATIENT_BACKOFF.pause(tries, environment.random()));
-            }
-        }
+        return PATIENT.call(environment, call);
     }
 
     /** Makes the call until it is not throttled, or the rule gives up. Then throws the last failure. */

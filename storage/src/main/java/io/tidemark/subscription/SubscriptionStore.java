@@ -6,6 +6,7 @@ import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
@@ -17,6 +18,7 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.OutageRetry;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
@@ -48,10 +50,10 @@ public final class SubscriptionStore {
      */
     private static final int MAX_TRIES = 50;
 
-    private static final int MAX_SENDS = 3;
     private static final int DELETES_AT_ONCE = 32;
     private static final int ITEMS_PER_QUERY = 100;
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+    private static final OutageRetry RETRY =
+            new OutageRetry(3, new Backoff(Duration.ofMillis(50), Duration.ofMillis(100)));
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
 
     private final ItemStore items;
@@ -286,16 +288,7 @@ public final class SubscriptionStore {
         SubscriptionCursor revised = cursor.withRevision(environment.random().nextLong());
         List<ItemCondition> conditions = expected.map(SubscriptionCursor::unchangedConditions)
                 .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
-        for (int sends = 1; ; sends++) {
-            try {
-                return put(id, revised, conditions);
-            } catch (StoreUnavailableException e) {
-                if (sends == MAX_SENDS) {
-                    throw e;
-                }
-                environment.sleeper().sleep(RETRY_PAUSE);
-            }
-        }
+        return RETRY.call(environment, () -> put(id, revised, conditions));
     }
 
     private ConditionalWriteResult<SubscriptionCursor> put(

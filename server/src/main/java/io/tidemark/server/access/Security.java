@@ -6,7 +6,7 @@ import io.tidemark.access.AccessStore;
 import io.tidemark.access.AccessValidation;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
-import io.tidemark.server.runtime.StartupRetry;
+import io.tidemark.store.OutageRetry;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -43,10 +43,10 @@ public final class Security implements AutoCloseable {
         if (options.adminPassword().isPresent() && !store.hasUsers()) {
             checkAdminPassword(options.adminPassword().get());
             // The user comes last: if the process stops in between, the next start does both again.
-            StartupRetry.run(environment, () -> store.addAcls(Admins.aclsOf(FIRST_ADMIN)));
+            OutageRetry.AT_START.run(environment.storage(), () -> store.addAcls(Admins.aclsOf(FIRST_ADMIN)));
             ScramCredential credential =
                     Scram.credentialOf(options.adminPassword().get());
-            StartupRetry.run(environment, () -> store.addUserIfAbsent(FIRST_ADMIN, credential));
+            OutageRetry.AT_START.run(environment.storage(), () -> store.addUserIfAbsent(FIRST_ADMIN, credential));
         }
         this.log = new AccessLog(clock);
         this.rules = new AccessRules(store, clock, log, options.issuer().isPresent());

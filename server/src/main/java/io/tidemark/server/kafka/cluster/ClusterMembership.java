@@ -5,8 +5,8 @@ import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.server.kafka.cluster.HeartbeatObserver.Verdict;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
-import io.tidemark.server.runtime.StartupRetry;
 import io.tidemark.store.Backoff;
+import io.tidemark.store.OutageRetry;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.ThrottlingRetry;
 import io.tidemark.topic.Topic;
@@ -99,7 +99,7 @@ public final class ClusterMembership implements AutoCloseable {
      */
     public void join() {
         membership.ifPresent(shared -> {
-            StartupRetry.run(shared.environment(), () -> awaitHeartbeats(shared));
+            OutageRetry.AT_START.run(shared.environment().storage(), () -> awaitHeartbeats(shared));
             register(shared);
             hasJoined = true;
             onChange.run();
@@ -111,8 +111,8 @@ public final class ClusterMembership implements AutoCloseable {
 
     private void register(Membership shared) {
         try {
-            StartupRetry.run(shared.environment(), shared.own()::join);
-            StartupRetry.run(shared.environment(), this::updateOthers);
+            OutageRetry.AT_START.run(shared.environment().storage(), shared.own()::join);
+            OutageRetry.AT_START.run(shared.environment().storage(), this::updateOthers);
         } catch (StoreUnavailableException e) {
             // The registration may be stored. The other servers would send clients to this one for 15 seconds.
             Runnable removal = () -> shared.registry().all().stream()
