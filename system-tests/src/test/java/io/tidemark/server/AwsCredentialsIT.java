@@ -96,8 +96,8 @@ class AwsCredentialsIT {
         config(SSO_PROFILE);
 
         assertThat(errorOfStart("AWS_PROFILE=work"))
-                .startsWith("tidemark: no AWS credentials from profile work: ")
-                .contains("aws sso login --profile work");
+                .startsWith("tidemark: no AWS credentials found: set AWS_PROFILE and log in")
+                .contains("profileName=work", "Unable to load SSO token");
     }
 
     @Test
@@ -106,14 +106,16 @@ class AwsCredentialsIT {
         refusesRoles = true;
 
         assertThat(errorOfStart(webIdentity()))
-                .startsWith("tidemark: no AWS credentials from web identity: The role does not trust you");
+                .startsWith("tidemark: no AWS credentials found")
+                .contains("The role does not trust you");
     }
 
     @Test
     @Nightly
     void unknownProfileIsNamed() throws Exception {
         assertThat(errorOfStart("AWS_PROFILE=wrok"))
-                .startsWith("tidemark: no AWS credentials from profile wrok: neither");
+                .startsWith("tidemark: no AWS credentials found")
+                .contains("no credentials for profile 'wrok'");
     }
 
     @Test

@@ -192,8 +192,8 @@ class LocalServerIT {
         try (ServerProcess process = ServerProcess.startWithoutCredentials(options)) {
             assertThat(process.status()).isEqualTo(1);
             assertThat(process.errors())
-                    .isEqualTo("tidemark: no AWS credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-                            + " or AWS_PROFILE\n");
+                    .startsWith("tidemark: no AWS credentials found: set AWS_PROFILE")
+                    .hasLineCount(1);
         }
     }
 

@@ -126,7 +126,12 @@ public final class AwsStores implements AutoCloseable {
         try {
             reads.run();
         } catch (StoreUnavailableException e) {
-            String reason = MissingCredentials.explain(e).orElse(stores + " cannot be used: " + e.getMessage());
+            String reason = stores + " cannot be used: " + e.getMessage();
+            if (reason.contains("Unable to load credentials")) {
+                reason = "no AWS credentials found: set AWS_PROFILE and log in, or set AWS_ACCESS_KEY_ID and"
+                        + " AWS_SECRET_ACCESS_KEY. "
+                        + String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+            }
             throw new StoreUnavailableException(e.effect(), e.kind(), reason, e);
         }
     }
