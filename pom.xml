@@ -58,6 +58,7 @@
     <version.commons-csv>1.14.1</version.commons-csv>
     <version.commons-validator>1.10.1</version.commons-validator>
     <version.corretto-crypto>2.5.0</version.corretto-crypto>
+    <version.itu>1.14.0</version.itu>
     <version.error-prone>2.42.0</version.error-prone>
     <version.event-ruler>1.8.1</version.event-ruler>
     <version.h2>2.3.232</version.h2>
@@ -282,6 +283,11 @@
         <groupId>org.apache.avro</groupId>
         <artifactId>avro</artifactId>
         <version>${version.avro}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.ethlo.time</groupId>
+        <artifactId>itu</artifactId>
+        <version>${version.itu}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

@@ -37,11 +37,9 @@
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-storage</artifactId>
     </dependency>
-    <!-- Iceberg's Avro files and Hadoop need this library. The module schemas takes Avro without it. -->
     <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-      <scope>runtime</scope>
+      <groupId>com.ethlo.time</groupId>
+      <artifactId>itu</artifactId>
     </dependency>
     <!-- Iceberg and Parquet use the versions of Jackson, Caffeine, SLF4J and zstd that the other modules ship. -->
     <dependency>

@@ -1,9 +1,10 @@
 package io.tidemark.lake;
 
-import io.tidemark.topic.IsoTime;
+import com.ethlo.time.ITU;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
@@ -41,9 +42,13 @@ final class ColumnTimes {
      * @param zone for a time that names none
      */
     static Optional<Long> parse(String text, Optional<ZoneId> zone) {
-        Optional<IsoTime> usual = text.endsWith("Z") ? IsoTime.at(text, 0) : Optional.empty();
-        if (usual.isPresent() && usual.get().end() == text.length() - 1) {
-            return micros(usual.get().local(), ZoneOffset.UTC);
+        try {
+            if (text.endsWith("Z")) {
+                OffsetDateTime usual = ITU.parseDateTime(text);
+                return micros(usual.toLocalDateTime(), usual.getOffset());
+            }
+        } catch (DateTimeException e) {
+            // The pattern is slower, and knows more spellings.
         }
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {

@@ -29,16 +29,8 @@ public final class StrictUtf8Codec {
 
     /** Returns the text in UTF-8; absent if it has an unpaired surrogate. */
     public static Optional<byte[]> encode(String text) {
-        // getBytes is much faster than an encoder. Only a surrogate can be invalid.
-        int plain = 0;
-        while (plain < text.length() && !Character.isSurrogate(text.charAt(plain))) {
-            plain++;
-        }
-        if (plain == text.length()) {
-            return Optional.of(text.getBytes(StandardCharsets.UTF_8));
-        }
         try {
-            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
+            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text.toCharArray()));
             byte[] bytes = new byte[encoded.remaining()];
             encoded.get(bytes);
             return Optional.of(bytes);

@@ -15,7 +15,7 @@ class PercentEncodingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"%", "a%2", "%zz", "%2z", "%-1", "%C3", "%C0%80", "%ED%A0%80", "%٣٣"})
+    @ValueSource(strings = {"%", "a%2", "%zz", "%2z", "%-1", "%+1", "%C3", "%C0%80", "%ED%A0%80", "%٣٣"})
     void invalidPercentEncodingIsNotDecoded(String encoded) {
         assertThat(PercentEncoding.decode(encoded)).isEmpty();
     }

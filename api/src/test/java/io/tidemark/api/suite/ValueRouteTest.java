@@ -72,13 +72,12 @@ abstract class ValueRouteTest {
         assertThat(valueOf(sendZipped(body))).isEqualTo(body);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "\0\0\0\0", "\r\n"})
-    void gzipMembersAreJoinedAndPaddingAtTheEndIsIgnored(String padding) throws IOException {
+    @Test
+    void gzipMembersAreJoined() throws IOException {
         Bytes large = Bytes.wrap(randomBytes(20_000));
         Bytes small = Bytes.utf8("tea");
 
-        HttpAnswer answer = sendAsGzip(VALUES, zip(large), zip(small), zip(Bytes.EMPTY), Bytes.utf8(padding));
+        HttpAnswer answer = sendAsGzip(VALUES, zip(large), zip(small), zip(Bytes.EMPTY));
 
         assertThat(valueOf(answer))
                 .isEqualTo(Bytes.concat(List.of(large, small)).toByteArray());
@@ -95,6 +94,11 @@ abstract class ValueRouteTest {
                     .isEqualTo(400);
         }
         for (String stray : List.of("\0", "\n", "x")) {
+            assertThat(sendAsGzip(ORDERS + route, member, Bytes.utf8(stray))
+                            .json()
+                            .path("message")
+                            .asText())
+                    .contains("other bytes follow its end");
             assertThat(sendAsGzip(ORDERS + route, member, Bytes.utf8(stray), member)
                             .status())
                     .isEqualTo(400);

@@ -1,22 +1,25 @@
 package io.tidemark.cli.client;
 
-import io.tidemark.api.Pem;
 import io.tidemark.client.transport.Trust;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
-import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
  * Which servers a command trusts.
@@ -29,11 +32,12 @@ record ServerTrust(Optional<Path> authorities) {
         return authorities.map(file -> Trust.only(certificatesIn(file)));
     }
 
-    private static List<X509Certificate> certificatesIn(Path file) {
-        CommandFailure noCertificate = new CommandFailure("The file " + file + " has no certificate. Give --ca a file"
-                + " that begins with \"-----BEGIN CERTIFICATE-----\".");
-        try {
-            List<X509Certificate> found = Pem.certificates(Pem.read(file));
+    private static Collection<? extends Certificate> certificatesIn(Path file) {
+        CommandFailure noCertificate = new CommandFailure(
+                "The file " + file + " has no certificate that can be read. Give --ca a"
+                        + " file in UTF-8 without keys, in which each begins with the line \"-----BEGIN CERTIFICATE-----\".");
+        try (InputStream pem = BOMInputStream.builder().setPath(file).get()) {
+            var found = CertificateFactory.getInstance("X.509").generateCertificates(pem);
             if (found.isEmpty()) {
                 throw noCertificate;
             }

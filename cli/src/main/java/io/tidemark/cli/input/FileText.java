@@ -1,18 +1,25 @@
 package io.tidemark.cli.input;
 
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
+
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.stream.IntStream;
+import org.apache.commons.io.input.BOMInputStream;
 
 /** The text of a file. Unpacks it, removes a byte order mark, and refuses bytes that are not text. */
 final class FileText extends Reader {
@@ -21,6 +28,9 @@ final class FileText extends Reader {
 
     /** Each field of a row needs memory, also an empty one. Only a row with so many characters has them counted. */
     private static final int MAX_FIELDS = 1 << 20;
+
+    /** Text has a few of the 32 control characters, and other files have most of them. */
+    private static final int MAX_KINDS_OF_CONTROLS = 16;
 
     private static final int BUFFER_BYTES = 1 << 16;
     static final int MARK_BYTES = 4;
@@ -49,8 +59,7 @@ final class FileText extends Reader {
     static FileText open(InputStream file, InputOptions options) throws IOException {
         InputStream bytes = new BufferedInputStream(file, BUFFER_BYTES);
         try {
-            bytes = Archives.unpack(bytes);
-            Archives.refuseOthers(bytes);
+            bytes = Archives.unpack(bytes, peek(bytes));
             skipHole(bytes);
             Charset encoding = encoding(peek(bytes), options);
             CharsetDecoder decoder = encoding.newDecoder()
@@ -81,11 +90,16 @@ final class FileText extends Reader {
 
     /** A byte order mark in the first bytes counts more than --encoding. */
     static Charset encoding(byte[] first, InputOptions options) {
-        String mark = HexFormat.of().formatHex(first);
-        if (mark.matches("(?:fffe|feff|0000feff).*")) {
-            return Charset.forName(mark.matches("fffe0000|0000feff") ? "UTF-32" : "UTF-16");
+        try (BOMInputStream marked = BOMInputStream.builder()
+                .setByteArray(first)
+                .setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)
+                .get()) {
+            return marked.hasBOM()
+                    ? Charset.forName(marked.getBOMCharsetName())
+                    : options.encoding.orElse(StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return options.encoding.filter(any -> !mark.startsWith("efbbbf")).orElse(StandardCharsets.UTF_8);
     }
 
     private static byte[] peek(InputStream bytes) throws IOException {
@@ -129,23 +143,26 @@ final class FileText extends Reader {
     /** Counts the lines, and refuses what is not text. A search in a string is much faster than a loop. */
     private void check(String chunk) {
         int undecodable = passesUndecodable ? -1 : chunk.indexOf(UNDECODABLE);
-        String good = undecodable < 0 ? chunk : chunk.substring(0, undecodable);
-        // UTF-16 has zero bytes from the first line on. Later ones are data, as in a log after a crash.
-        if (line == 1 && good.split("\n", 2)[0].indexOf(0) >= 0) {
-            throw notText("UTF-16LE");
+        // Zero bytes after the first line are data, as in a log after a crash.
+        if (line == 1
+                && (chunk.split("\n", 2)[0].indexOf(0) >= 0
+                        || chunk.chars().filter(each -> each < ' ').distinct().count() > MAX_KINDS_OF_CONTROLS)) {
+            throw notText();
         }
+        String good = undecodable < 0 ? chunk : chunk.substring(0, undecodable);
         for (int end = good.indexOf('\n'); end >= 0; end = good.indexOf('\n', end + 1)) {
             line++;
         }
         if (undecodable >= 0) {
-            throw notText("windows-1252");
+            throw notText();
         }
     }
 
-    private InputException notText(String likelyEncoding) {
+    private InputException notText() {
         return new InputException(
                 line,
-                "this is not " + encoding + " text. Name the encoding, such as --encoding " + likelyEncoding + ".");
+                "this is not " + encoding + " text, gzip or zstd. Unpack or export it, or name its encoding, such as"
+                        + " --encoding windows-1252 or --encoding UTF-16LE.");
     }
 
     @Override

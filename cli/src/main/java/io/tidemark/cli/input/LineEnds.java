@@ -1,7 +1,6 @@
 package io.tidemark.cli.input;
 
 import java.nio.charset.Charset;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /** Finds the end of the last whole line of a file, without reading the lines before it. */
@@ -15,7 +14,7 @@ public final class LineEnds {
 
     /** Returns whether the file is packed with gzip or zstd. Nobody appends lines to such a file. */
     public static boolean isPacked(FileBytes file) {
-        return HexFormat.of().formatHex(file.readAt(0, 4)).matches("1f8b.*|28b52ffd|5.2a4d18");
+        return Archives.isPacked(file.readAt(0, FileText.MARK_BYTES));
     }
 
     /** Returns the size of the file without a last line that has no end. A packed file has no such line. */

@@ -5,6 +5,7 @@ import io.tidemark.cli.input.LinePlaces.Found;
 import io.tidemark.cli.input.LinePlaces.Place;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -71,14 +72,14 @@ final class LogParser implements RecordParser {
     @Override
     public void parse(FileText text, Consumer<InputRecord> records) throws IOException {
         requireOneTimeKey();
-        TextLines lines = new TextLines(text);
+        BufferedReader lines = new BufferedReader(text);
         long number = 0;
-        for (Optional<String> next = lines.next(); next.isPresent(); next = lines.next()) {
-            String line = LinePlaces.visible(next.get(), options);
+        for (String next = lines.readLine(); next != null; next = lines.readLine()) {
+            String line = LinePlaces.visible(next, options);
             number++;
             endsInsideTime = starts.endsInsideTime(line);
-            if (!next.get().isBlank()) {
-                take(number, next.get(), line, records);
+            if (!next.isBlank()) {
+                take(number, next, line, records);
             }
             if (number == timeLine || value.isEmpty()) {
                 text.beginRecord(number);

@@ -1,11 +1,11 @@
 package io.tidemark.cli.input;
 
+import com.ethlo.time.ITU;
 import io.tidemark.cli.input.WrittenTime.Calendar;
 import io.tidemark.cli.input.WrittenTime.Count;
 import io.tidemark.cli.input.WrittenTime.Form;
 import io.tidemark.cli.input.WrittenTime.Invalid;
 import io.tidemark.cli.input.WrittenTime.Zone;
-import io.tidemark.topic.IsoTime;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -266,9 +266,9 @@ final class TimeSpellings {
     }
 
     private Optional<WrittenTime> dateFirst(String text, int start) {
-        Optional<IsoTime> usual = IsoTime.at(text, start);
-        if (usual.isPresent() && endsClearly(text, usual.get().end())) {
-            return Optional.of(withZone(usual.get(), text, start));
+        Optional<WrittenTime> usual = iso(text, start);
+        if (usual.isPresent()) {
+            return usual;
         }
         for (int i = 0; i < DATES.size(); i++) {
             Matcher date = dates.get(i);
@@ -290,17 +290,37 @@ final class TimeSpellings {
         return end == text.length() || "Z+-]\"".indexOf(text.charAt(end)) >= 0;
     }
 
-    private Calendar withZone(IsoTime time, String text, int start) {
-        Optional<Zone> zone = zones.after(text, time.end());
-        LocalDateTime local = time.local();
-        return new Calendar(
-                text.substring(start, time.end() + length(zone)),
-                Form.YEAR_FIRST,
-                local.getYear(),
-                local.getMonthValue(),
-                local.getDayOfMonth(),
-                Optional.of(local.toLocalTime().truncatedTo(ChronoUnit.MILLIS)),
-                zone);
+    /** Reads the most usual spelling, 2026-05-20T16:00:00.250, several times as fast as the patterns do. */
+    private Optional<WrittenTime> iso(String text, int start) {
+        int end = start + "2026-05-20T16:00:00".length();
+        // The library refuses other text with an exception, which is slow.
+        if (!text.startsWith("-", start + 4) || !text.startsWith(":", end - 3) || end > text.length()) {
+            return Optional.empty();
+        }
+        for (int at = end + 1;
+                text.startsWith(".", start + 19)
+                        && at < text.length()
+                        && text.charAt(at) >= '0'
+                        && text.charAt(at) <= '9'; ) {
+            end = ++at;
+        }
+        if (!endsClearly(text, end)) {
+            return Optional.empty();
+        }
+        try {
+            LocalDateTime local = ITU.parseLenient(text.substring(start, end)).toLocalDatetime();
+            Optional<Zone> zone = zones.after(text, end);
+            return Optional.of(new Calendar(
+                    text.substring(start, end + length(zone)),
+                    Form.YEAR_FIRST,
+                    local.getYear(),
+                    local.getMonthValue(),
+                    local.getDayOfMonth(),
+                    Optional.of(local.toLocalTime().truncatedTo(ChronoUnit.MILLIS)),
+                    zone));
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
     }
 
     private Optional<WrittenTime> dateAlone(DateSpelling spelling, Matcher date, String text, int start) {

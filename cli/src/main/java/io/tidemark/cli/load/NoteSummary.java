@@ -70,8 +70,9 @@ record NoteSummary(List<Long> pieces, String pageToken) {
     /** The API reads only forwards, so the time after a full page of heads is halved. */
     private static Optional<JsonNode> newestHead(ApiClient api, TargetTopic target, long fromMs, long toMs) {
         List<JsonNode> records = new ArrayList<>();
-        String query = ApiCall.topicPath(LoadNotes.TOPIC) + "/records" + LoadNotes.ALL_NOTES + "&limit=" + HEADS_PER_PAGE + "&from=" + fromMs
-                + "&to=" + toMs + "&contains=" + ApiCall.encode('"' + TOPIC_FIELD + "\":\"" + target.id());
+        String query = ApiCall.topicPath(LoadNotes.TOPIC) + "/records" + LoadNotes.ALL_NOTES + "&limit="
+                + HEADS_PER_PAGE + "&from=" + fromMs + "&to=" + toMs + "&contains="
+                + ApiCall.encode('"' + TOPIC_FIELD + "\":\"" + target.id());
         String token = "";
         for (boolean hasMore = fromMs < toMs; hasMore && records.size() < HEADS_PER_PAGE; hasMore = !token.isEmpty()) {
             JsonNode page = api.json(ApiCall.get(query + "&page_token=" + token));
@@ -95,7 +96,8 @@ record NoteSummary(List<Long> pieces, String pageToken) {
     }
 
     void read(ApiClient api, Consumer<JsonNode> notes) {
-        pieces.forEach(offset -> api.json(ApiCall.get(LoadNotes.PARTITION + "/records" + LoadNotes.ALL_NOTES + "&limit=1&offset=" + offset))
+        pieces.forEach(offset -> api.json(ApiCall.get(
+                        LoadNotes.PARTITION + "/records" + LoadNotes.ALL_NOTES + "&limit=1&offset=" + offset))
                 .at("/data/0/value/data")
                 .forEach(notes));
     }

@@ -1,10 +1,9 @@
 package io.tidemark.cli.schemas;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaException;
@@ -12,10 +11,6 @@ import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.subject.SchemaType;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.input.BOMInputStream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -106,22 +102,14 @@ final class SchemaFile {
     }
 
     private String read() {
-        // UTF-16 has two bytes for most characters.
-        int maxBytes = 2 * SchemaLimits.MAX_SCHEMA_BYTES + 2;
-        try (InputStream input = Files.newInputStream(file)) {
-            byte[] bytes = input.readNBytes(maxBytes + 1);
-            if (bytes.length > maxBytes) {
+        try (InputStream input = BOMInputStream.builder().setPath(file).get()) {
+            byte[] bytes = input.readNBytes(SchemaLimits.MAX_SCHEMA_BYTES + 1);
+            if (bytes.length > SchemaLimits.MAX_SCHEMA_BYTES) {
                 throw new CommandFailure(
                         file + " is too large: a schema has at most " + SchemaLimits.MAX_SCHEMA_BYTES + " bytes.");
             }
-            boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-            String text = (isUtf16 ? StandardCharsets.UTF_16 : UTF_8)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-            return text.startsWith("\ufeff") ? text.substring(1) : text;
-        } catch (CharacterCodingException e) {
-            throw new CommandFailure(file + " is not text in UTF-8. Save it in that encoding.");
+            return StrictUtf8Codec.decode(bytes)
+                    .orElseThrow(() -> new CommandFailure(file + " is not text in UTF-8. Save it in that encoding."));
         } catch (NoSuchFileException e) {
             throw new CommandFailure("There is no file " + file + ".");
         } catch (IOException e) {

@@ -12,7 +12,6 @@ import io.tidemark.server.access.SecurityOptions;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,11 +131,11 @@ class CommandLoginIT {
     @Test
     void authorityFromAFileOfAWindowsEditorIsTrusted(@TempDir Path directory) throws IOException {
         String text = "\uFEFF" + Files.readString(Path.of(ca)).replace("\n", "\r\n");
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            Path saved = Files.writeString(directory.resolve("ca.pem"), text, charset);
+        Path saved = Files.writeString(directory.resolve("ca.pem"), text);
+        assertThat(connect("TIDEMARK_CA", saved.toString()).list("/topics")).hasSize(2);
 
-            assertThat(connect("TIDEMARK_CA", saved.toString()).list("/topics")).hasSize(2);
-        }
+        Files.writeString(saved, text, StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> connect("TIDEMARK_CA", saved.toString())).hasMessageContaining("a file in UTF-8");
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.store.SeededTestRunner;
-import io.tidemark.topic.IsoTime;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;
@@ -24,7 +23,7 @@ class IsoTimeTest {
         TimeSpellings spellings =
                 new TimeSpellings(new InputOptions(), new ZoneSpellings(ZoneId.of("Europe/Berlin")), LocalDate.EPOCH);
         Random random = new Random(SeededTestRunner.firstSeed(1));
-        int quick = 0;
+        int found = 0;
         for (int i = 0; i < 50_000; i++) {
             String date = "%04d-%02d-%02d".formatted(random.nextInt(10_000), random.nextInt(14), random.nextInt(33));
             String rest = "%c%02d:%02d:%02d"
@@ -32,14 +31,18 @@ class IsoTimeTest {
                     + random.ints(random.nextInt(4), 0, ENDINGS.size())
                             .mapToObj(ENDINGS::get)
                             .collect(Collectors.joining());
+            if (i % 5 == 0) {
+                int at = random.nextInt(9);
+                rest = rest.substring(0, at) + " +-.:/Z1x٣".charAt(random.nextInt(10)) + rest.substring(at + 1);
+            }
             String withSlashes = date.replace('-', '/');
 
             assertThat(spellings.at("[" + date + rest, 1))
                     .as(date + rest)
                     .hasToString(
                             spellings.at("[" + withSlashes + rest, 1).toString().replace(withSlashes, date));
-            quick += IsoTime.at(date + rest, 0).isPresent() ? 1 : 0;
+            found += spellings.at(date + rest, 0).isPresent() ? 1 : 0;
         }
-        assertThat(quick).isGreaterThan(10_000);
+        assertThat(found).isGreaterThan(10_000);
     }
 }

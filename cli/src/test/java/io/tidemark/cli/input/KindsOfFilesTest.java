@@ -64,15 +64,14 @@ class KindsOfFilesTest {
         }
         damaged.add(join(first, "\n".getBytes(UTF_8), second));
         damaged.add(join(first, new byte[200_000], second));
+        damaged.add(join(first, new byte[1]));
         damaged.add(join(first, "2024-03-10,y\n".getBytes(UTF_8)));
 
         assertThat(load("a.csv.gz", join(first, gzip(""), second)).records()).hasSize(2);
-        assertThat(load("a.csv.gz", join(first, second, new byte[200_000], "\r\n".getBytes(UTF_8)))
-                        .records())
-                .hasSize(2);
         assertThat(damaged)
                 .allSatisfy(content -> assertThatThrownBy(() -> load("a.csv.gz", content))
-                        .hasMessageContaining("gzip file is incomplete or damaged"));
+                        .message()
+                        .containsPattern("gzip file is incomplete or damaged|Unexpected data after a valid .gz stream"));
     }
 
     private static byte[] gzip(String text) throws IOException {
@@ -98,27 +97,40 @@ class KindsOfFilesTest {
         assertThatThrownBy(() -> load(name, packed)).hasMessageContaining(message);
     }
 
+    /** Each begins like bzip2, xz, lzma, lzip, lzop, lz4, compress, snappy, 7z, RAR, zip, Excel, Parquet, Avro and so on. */
     @ParameterizedTest
-    @CsvSource({
-        "0, 425a6839314159265359, bzip2",
-        "0, fd377a585a00, xz",
-        "0, 04224d18, lz4",
-        "0, 377abcaf271c, 7z",
-        "0, 504b0304, zip",
-        "0, 5041523115, Parquet",
-        "257, 7573746172003030, tar",
-        "257, 7573746172202000, tar"
-    })
-    void otherArchiveIsNamedAlsoInsideZstd(int position, String signature, String kind) {
-        byte[] archive = ByteBuffer.allocate(512)
-                .put((byte) 'a')
-                .put(position, HexFormat.of().parseHex(signature))
-                .array();
+    @ValueSource(
+            strings = {
+                "425a6839314159265359",
+                "fd377a585a00",
+                "5d0000",
+                "4c5a495001",
+                "894c5a4f",
+                "04224d18",
+                "1f9d",
+                "ff060000734e61507059",
+                "377abcaf271c",
+                "526172211a07",
+                "504b03040a00",
+                "d0cf11e0",
+                "5041523115",
+                "4f626a01",
+                "53514c69746520666f726d6174203300",
+                "255044462d312e340a",
+                "4c504b5348485248",
+                "456c6646696c6500",
+                "612e6c6f670000"
+            })
+    void fileThatIsNotTextIsRefusedWithAnyOptionsAndAlsoInsideZstd(String signature) {
+        byte[] noise = new byte[500];
+        new Random(signature.hashCode()).nextBytes(noise);
+        byte[] archive = join(HexFormat.of().parseHex(signature), noise);
 
-        for (byte[] content : List.of(archive, Zstd.compress(archive))) {
-            assertThatThrownBy(() -> load("a", content))
-                    .hasMessageContaining(kind)
-                    .hasMessageNotContaining("encoding");
+        for (byte[] content : List.of(archive, Zstd.compress(archive), Zstd.compress(Zstd.compress(archive)))) {
+            for (String option : List.of("--format=log", "--skip-bad", "--encoding=ISO-8859-1")) {
+                assertThatThrownBy(() -> load("a", content, "--time=now", option))
+                        .hasMessageContaining("text, gzip or zstd");
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,8 +18,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SchemasCommandIT {
     private static final String MONEY = "{'type':'record','name':'Money','fields':[{'name':'cents','type':'long'}]}";
@@ -67,13 +66,15 @@ class SchemasCommandIT {
         assertThat(run("list --deleted")).contains("shop/money").doesNotContain("orders-value");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void fileWithAByteOrderMarkIsRead(String encoding) throws IOException {
-        Path file = Files.write(
-                directory.resolve("A.PROTO"), "\ufeffsyntax = \"proto3\";\r\nmessage A {} // é\r\n".getBytes(encoding));
-
+    @Test
+    void byteOrderMarkIsLeftOutAndUtf16IsRefused() throws IOException {
+        String text = "\ufeffsyntax = \"proto3\";\r\nmessage A {} // é\r\n";
+        Path file = Files.writeString(directory.resolve("A.PROTO"), text);
         assertThat(run("register " + file + " --subject marked")).contains("\"version\":1");
+
+        Files.writeString(file, text, StandardCharsets.UTF_16LE);
+        assertThat(result(SERVER, "register " + file + " --subject marked").err())
+                .contains("is not text in UTF-8");
     }
 
     @Test

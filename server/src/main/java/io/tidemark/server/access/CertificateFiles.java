@@ -22,13 +22,15 @@ public final class CertificateFiles {
     private final List<Consumer<Certificate>> listeners = new CopyOnWriteArrayList<>();
     private final List<String> neededHosts = new CopyOnWriteArrayList<>();
     private volatile Certificate current;
+    private CertificateReader.Texts loaded;
     private String lastProblem = "";
     private Instant nextWarning = Instant.MIN;
 
     CertificateFiles(CertificateReader reader, InstantSource clock) throws SecurityOptionException {
         this.reader = reader;
         this.clock = clock;
-        this.current = reader.read(clock.instant());
+        this.loaded = reader.texts();
+        this.current = reader.read(loaded, clock.instant());
     }
 
     public Certificate current() {
@@ -68,13 +70,16 @@ public final class CertificateFiles {
 
     private void reload() {
         try {
-            Certificate next = reader.read(clock.instant());
+            // To parse a key takes much longer than to read it.
+            CertificateReader.Texts texts = reader.texts();
+            Certificate next = texts.equals(loaded) ? current : reader.read(texts, clock.instant());
             if (!next.chain().equals(current.chain())) {
                 checkHosts(next);
                 listeners.forEach(listener -> listener.accept(next));
                 current = next;
                 LOG.info("loaded a new {}, valid until {}", next, next.expiry());
             }
+            loaded = texts;
             lastProblem = "";
         } catch (SecurityOptionException | RuntimeException e) {
             String problem = String.valueOf(e.getMessage());

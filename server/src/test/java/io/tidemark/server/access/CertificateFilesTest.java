@@ -61,12 +61,11 @@ final class CertificateFilesTest {
     @CsvSource({
         "both.pem, both.pem",
         "windows.pem, windows.pem",
-        "utf16.pem, utf16.pem",
         "one-line.pem, one-line.pem",
         "described.pem, server.key"
     })
     void fileAsPeopleSaveItEqualsTheCleanOne(String certificate, String key) throws Exception {
-        Certificate read = reader(certificate, key).read(Instant.now());
+        Certificate read = read(reader(certificate, key), Instant.now());
 
         assertThat(read.chainPem()).isEqualTo(text("server.pem"));
         assertThat(read.keyPem()).isEqualTo(text("server.key"));
@@ -76,25 +75,26 @@ final class CertificateFilesTest {
     @CsvSource({
         "missing.pem, server.key, missing.pem does not exist",
         "., server.key, cannot be read",
-        "server.key, server.pem, swapped",
-        "server.csr, server.key, is a request for a certificate",
-        "server.der, server.key, openssl x509 -inform der",
-        "cut.pem, server.key, no complete certificate",
-        "ed.pem, ed.key, Use RSA or EC",
+        "server.key, server.pem, Missing -----BEGIN PRIVATE KEY",
+        "server.csr, server.key, Missing -----BEGIN CERTIFICATE-----",
+        "server.der, server.key, must be PEM",
+        "cut.pem, server.key, Missing -----END CERTIFICATE",
+        "ed.pem, ed.key, with RSA or EC",
         "small.pem, small.key, at least 2048 bits",
         "client.pem, rsa.key, serverAuth",
-        "server.pem, server.pem, no complete key",
+        "server.pem, server.pem, Missing -----BEGIN PRIVATE KEY",
         "other.pem, old.key, is not the key of the first certificate",
-        "rsa.pem, old.key, is not the key of the first certificate",
-        "rsa.pem, damaged.key, is not the key of the first certificate",
-        "server.pem, locked.key, is encrypted. Convert it with `openssl pkcs8",
+        "rsa.pem, old.key, algorithm does not match",
+        "rsa.pem, damaged.key, cannot be used",
+        "server.pem, locked.key, removes the passphrase",
         "server.pem, other.key, is not the key of the first certificate",
-        "server.pem, rsa.key, is not the key of the first certificate",
+        "server.pem, rsa.key, algorithm does not match",
         "reversed.pem, server.key, own certificate first",
-        "no-chain.pem, server.key, is not a chain"
+        "no-chain.pem, server.key, chain is not valid",
+        "utf16.pem, utf16.pem, must be PEM in UTF-8"
     })
     void wrongFileIsRefusedWithWhatToDo(String certificate, String key, String message) {
-        assertThatThrownBy(() -> reader(certificate, key).read(Instant.now()))
+        assertThatThrownBy(() -> read(reader(certificate, key), Instant.now()))
                 .isInstanceOf(SecurityOptionException.class)
                 .hasMessageContaining(message);
     }
@@ -103,19 +103,19 @@ final class CertificateFilesTest {
     void certificateOutsideItsTimeIsRefused() {
         CertificateReader reader = reader("chain.pem", "server.key");
 
-        assertThatThrownBy(() -> reader.read(Instant.now().plus(Duration.ofDays(91))))
+        assertThatThrownBy(() -> read(reader, Instant.now().plus(Duration.ofDays(91))))
                 .hasMessageContaining("Renew it");
-        assertThatThrownBy(() -> reader.read(Instant.EPOCH)).hasMessageContaining("clock");
+        assertThatThrownBy(() -> read(reader, Instant.EPOCH)).hasMessageContaining("clock");
     }
 
     @Test
     void namesMatchAsForClients() throws SecurityOptionException {
-        Certificate wildcard = reader("chain.pem", "server.key").read(Instant.now());
+        Certificate wildcard = read(reader("chain.pem", "server.key"), Instant.now());
 
         assertThat(List.of("a.example.com", "B.Example.com", "127.0.0.1")).allMatch(wildcard::isFor);
         assertThat(List.of("example.com", "a.b.example.com", "server", "127.0.0.2"))
                 .noneMatch(wildcard::isFor);
-        assertThat(reader("rsa.pem", "rsa.key").read(Instant.now()).isFor("rsa.example.com"))
+        assertThat(read(reader("rsa.pem", "rsa.key"), Instant.now()).isFor("rsa.example.com"))
                 .isTrue();
     }
 
@@ -140,7 +140,7 @@ final class CertificateFilesTest {
 
     @Test
     void certificateForClientsAndServersIsAccepted() throws SecurityOptionException {
-        assertThat(reader("peer.pem", "rsa.key").read(Instant.now()).names()).containsExactly("a");
+        assertThat(read(reader("peer.pem", "rsa.key"), Instant.now()).names()).containsExactly("a");
     }
 
     @Test
@@ -199,6 +199,10 @@ final class CertificateFilesTest {
 
             assertThat(log.take()).singleElement().asString().contains("that of an issuer");
         }
+    }
+
+    private static Certificate read(CertificateReader reader, Instant now) throws SecurityOptionException {
+        return reader.read(reader.texts(), now);
     }
 
     private static CertificateReader reader(String certificate, String key) {
