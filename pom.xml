@@ -58,7 +58,6 @@
     <version.commons-csv>1.14.1</version.commons-csv>
     <version.commons-validator>1.10.1</version.commons-validator>
     <version.corretto-crypto>2.5.0</version.corretto-crypto>
-    <version.itu>1.14.0</version.itu>
     <version.error-prone>2.42.0</version.error-prone>
     <version.event-ruler>1.8.1</version.event-ruler>
     <version.h2>2.3.232</version.h2>
@@ -67,6 +66,7 @@
     <version.hamcrest>3.0</version.hamcrest>
     <version.httpclient>5.6.4</version.httpclient>
     <version.iceberg>1.12.0</version.iceberg>
+    <version.itu>1.14.0</version.itu>
     <version.jackson>2.21.10</version.jackson>
     <version.jazzer>0.30.0</version.jazzer>
     <version.jmh>1.37</version.jmh>

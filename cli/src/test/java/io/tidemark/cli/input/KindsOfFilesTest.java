@@ -71,7 +71,8 @@ class KindsOfFilesTest {
         assertThat(damaged)
                 .allSatisfy(content -> assertThatThrownBy(() -> load("a.csv.gz", content))
                         .message()
-                        .containsPattern("gzip file is incomplete or damaged|Unexpected data after a valid .gz stream"));
+                        .containsPattern(
+                                "gzip file is incomplete or damaged|Unexpected data after a valid .gz stream"));
     }
 
     private static byte[] gzip(String text) throws IOException {
