@@ -966,6 +966,35 @@
       </properties>
     </profile>
     <profile>
+      <!-- The build of the start script. It makes the jars before the phases of the tests, and in folders that no other build uses. -->
+      <id>local</id>
+      <modules>
+        <module>cli/local</module>
+      </modules>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <!-- The new warnings of a later JDK must not stop a user. -->
+        <warnings>-nowarn</warnings>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/local</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-jar-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-jar</id>
+                  <phase>process-classes</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- Runs only the tests that need AWS, on LocalStack in Docker. -->
       <id>localstack</id>
       <properties>

@@ -28,7 +28,7 @@ kafka_python=$(${TIDEMARK_CLIENT_PYTHON:-/usr/bin/python3} -c 'import kafka; pri
 ln -s "$kafka_python" "$work/python/kafka"
 unset NODE_EXTRA_CA_CERTS # reading them would be most of the start of Node.js
 export TIDEMARK_URL KAFKA PYTHONPATH=$work/python KAFKAJS_NO_PARTITIONER_WARNING=1
-class_path="server/target/local/server.jar:server/target/local/lib/*:$work"
+class_path="server/target/local/lib/*:$work"
 javac -nowarn -cp "$class_path" -d "$work" benchmarks/http-clients/Rate.java
 
 # Prints the records that are written in a second, and those that are read: LANGUAGE ours|peer TOPIC

@@ -21,19 +21,19 @@ from contract import Contract
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-JAR = "server/target/local/server.jar"
+BUILD = "server/target/local"
 
 
 def main() -> int:
     current = contract_of(ROOT)
-    unlisted = java_api.differences_from_list(ROOT / JAR, java_api.LIST.read_text(encoding="utf-8"))
+    unlisted = java_api.differences_from_list(ROOT / BUILD, java_api.LIST.read_text(encoding="utf-8"))
     report(java_api.LIST.name, unlisted)
-    names = client_names.in_contract(current) | client_names.in_jar(ROOT / JAR)
+    names = client_names.in_contract(current) | client_names.in_build(ROOT / BUILD)
     undocumented = client_names.missing(names, (ROOT / client_names.PAGE).read_text(encoding="utf-8"))
     report(client_names.PAGE, [f"add this name to the page, as code: {name}" for name in undocumented])
     release = build_last_release()
     problems = intended_breaks.problems(
-        contract_of(release).broken_by(current) + java_api.breaks(release / JAR, ROOT / JAR),
+        contract_of(release).broken_by(current) + java_api.breaks(release / BUILD, ROOT / BUILD),
         intended_breaks.LIST.read_text(encoding="utf-8"),
         (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"),
         version(),
@@ -59,7 +59,7 @@ def report(source: str, problems: list[str]) -> None:
 
 
 def contract_of(tree: Path) -> Contract:
-    """Reads routes, flags, the Terraform modules and the clients, and builds the jar."""
+    """Reads routes, flags, the Terraform modules and the clients, and builds the jars."""
     with command_line(tree) as run:
         commands = flags.read(lambda words: run(*words, "--help"))
     parts = [
@@ -94,7 +94,7 @@ def command_line(tree: Path) -> Iterator[Callable[..., str]]:
     """Gives a function that returns the output of a command. One JVM runs all commands, because there are dozens."""
     subprocess.run([tree / "tidemark", "--version"], stdout=subprocess.DEVNULL, check=True)  # builds the jars
     java = [java_api.tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
-    command = [*java, "-cp", java_api.class_path(tree / JAR), str(HERE / "PrintHelp.java")]
+    command = [*java, "-cp", java_api.class_path(tree / BUILD), str(HERE / "PrintHelp.java")]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
 
         def run_in_jvm(*arguments: str) -> str:

@@ -164,7 +164,7 @@ class CompatibilityTest(unittest.TestCase):
         typescript = client_api.read_typescript(check.sources(check.ROOT, "typescript/src"))
         names = client_names.in_contract(python) | client_names.in_contract(typescript)
         with check.command_line(check.ROOT):  # builds the jar
-            names |= client_names.in_jar(check.ROOT / check.JAR)
+            names |= client_names.in_build(check.ROOT / check.BUILD)
         page = (check.ROOT / client_names.PAGE).read_text(encoding="utf-8")
 
         for word, lacking in [
@@ -296,15 +296,15 @@ class CompatibilityTest(unittest.TestCase):
     def test_java_type_that_becomes_reachable_fails_until_it_is_listed(self) -> None:
         sources = java_with(("Batches", "public int size", "public Internal more() { return null; } public int size"))
         with tempfile.TemporaryDirectory() as folder:
-            jar = build(Path(folder, "new"), sources)
-            (message,) = java_api.differences_from_list(jar, JAVA_TYPES)
+            built = build(Path(folder, "new"), sources)
+            (message,) = java_api.differences_from_list(built, JAVA_TYPES)
             self.assertRegex(message, r"^io\.tidemark\.Internal .* add it to system-tests/compatibility/java-types\.txt")
-            self.assertEqual(java_api.differences_from_list(jar, JAVA_TYPES + "io.tidemark.Internal\n"), [])
+            self.assertEqual(java_api.differences_from_list(built, JAVA_TYPES + "io.tidemark.Internal\n"), [])
 
     def test_listed_java_type_that_cannot_be_reached_fails(self) -> None:
         with tempfile.TemporaryDirectory() as folder:
-            jar = build(Path(folder, "new"), java_with(("Tidemark", ", Store store", "")))
-            (message,) = java_api.differences_from_list(jar, JAVA_TYPES)
+            built = build(Path(folder, "new"), java_with(("Tidemark", ", Store store", "")))
+            (message,) = java_api.differences_from_list(built, JAVA_TYPES)
             self.assertIn("io.tidemark.Store can no longer be reached", message)
 
     def test_listed_break_with_its_step_in_the_changelog_passes(self) -> None:
@@ -347,13 +347,13 @@ def java_with(*changes: tuple[str, str, str]) -> dict[str, str]:
 
 
 def build(folder: Path, sources: dict[str, str]) -> Path:
-    folder.mkdir()
+    (folder / "lib").mkdir(parents=True)
     for name, source in sources.items():
         (folder / f"{name}.java").write_text(f"package io.tidemark; {source}", encoding="utf-8")
     javac = [java_api.tool("javac"), "-J-XX:TieredStopAtLevel=1", "-d", ".", *(f"{name}.java" for name in sources)]
     subprocess.run(javac, cwd=folder, check=True)
-    subprocess.run([java_api.tool("jar"), "-cf", "all.jar", "io"], cwd=folder, check=True)
-    return folder / "all.jar"
+    subprocess.run([java_api.tool("jar"), "-cf", "lib/tidemark-all.jar", "io"], cwd=folder, check=True)
+    return folder
 
 
 if __name__ == "__main__":

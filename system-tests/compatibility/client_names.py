@@ -22,10 +22,10 @@ def in_contract(contract: Contract) -> set[str]:
     return {f"{found[1]} {found[2]}" for line in contract.offers if (found := OFFER.match(line))}
 
 
-def in_jar(jar: Path) -> set[str]:
+def in_build(build: Path) -> set[str]:
     """Returns the promised types of the client for Java, and their members."""
     listed = re.findall(r"^io\.tidemark\.client\.\S+", java_api.LIST.read_text(encoding="utf-8"), re.MULTILINE)
-    types = java_api.public_types(java_api.javap(jar, "-public", set(listed)))
+    types = java_api.public_types(java_api.javap(build, "-public", set(listed)))
     members = {f"{name}.{member}" for name, text in types.items() for member in JAVA_MEMBER.findall(text)}
     return {f"java {name}" for name in (*types, *members)}
 

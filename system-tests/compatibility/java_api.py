@@ -50,13 +50,13 @@ PLUMBING = (
 LAYOUT = "io.tidemark.layout."
 
 
-def breaks(old_jar: Path, new_jar: Path) -> list[str]:
-    """Returns what a program cannot do with the new jar. The libraries of each jar are in "lib" beside it."""
+def breaks(old: Path, new: Path) -> list[str]:
+    """Returns what a program cannot do with the new build. A build is a folder with jars, also in its folder "lib"."""
     command = [
         *(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", f"{japicmp()}/*", "japicmp.JApiCmp"),
-        *("--old", str(old_jar), "--old-classpath", class_path(old_jar)),
-        *("--new", str(new_jar), "--new-classpath", class_path(new_jar)),
-        *("--include", ";".join(sorted(promised_types(old_jar)))),
+        *("--old", ";".join(own_jars(old)), "--old-classpath", class_path(old)),
+        *("--new", ";".join(own_jars(new)), "--new-classpath", class_path(new)),
+        *("--include", ";".join(sorted(promised_types(old)))),
         *("--exclude", ";".join(f"io.tidemark.Tidemark#{method}" for method in PLUMBING)),
         *("--only-modified", "--no-annotations"),
         *("--error-on-binary-incompatibility", "--error-on-source-incompatibility"),
@@ -70,10 +70,10 @@ def breaks(old_jar: Path, new_jar: Path) -> list[str]:
     return sorted(set(re.split(r"(?<=[A-Z_]{5}),", reasons.splitlines()[0])))
 
 
-def differences_from_list(jar: Path, listing: str) -> list[str]:
-    """Returns what to do about each type that is only among the promised types of the jar, or only in the list."""
+def differences_from_list(build: Path, listing: str) -> list[str]:
+    """Returns what to do about each type that is only among the promised types of the build, or only in the list."""
     listed = {line.strip() for line in listing.splitlines() if line.strip() and not line.startswith("#")}
-    promised = promised_types(jar)
+    promised = promised_types(build)
     path = LIST.relative_to(ROOT)
     return [
         f"{name} can now be reached from a promised type. If users need it in every later release, add it to {path}."
@@ -85,15 +85,17 @@ def differences_from_list(jar: Path, listing: str) -> list[str]:
     ]
 
 
-def promised_types(jar: Path) -> set[str]:
+def promised_types(build: Path) -> set[str]:
     """Returns the entrances, and each public type that a program can reach from them."""
-    with zipfile.ZipFile(jar) as archive:
-        known = {name[: -len(".class")].replace("/", ".") for name in archive.namelist() if name.endswith(".class")}
-    declarations = public_types(javap(jar, "-protected", known))
+    known: set[str] = set()
+    for jar in own_jars(build):
+        with zipfile.ZipFile(jar) as archive:
+            known |= {name[: -len(".class")].replace("/", ".") for name in archive.namelist() if name.endswith(".class")}
+    declarations = public_types(javap(build, "-protected", known))
     if "io.tidemark.Tidemark" not in declarations:
-        raise SystemExit(f"compatibility: {jar} has no public class Tidemark")
+        raise SystemExit(f"compatibility: {build} has no public class Tidemark")
     abstract = {name for name, text in declarations.items() if re.match(r"public (interface|abstract) ", text)}
-    subclasses = permitted_subclasses(javap(jar, "-verbose", abstract))
+    subclasses = permitted_subclasses(javap(build, "-verbose", abstract))
     promised: set[str] = set()
     waiting = ENTRANCES & declarations.keys()
     while waiting:
@@ -119,8 +121,8 @@ def types_to_follow(name: str, declaration: str) -> set[str]:
     return found
 
 
-def javap(jar: Path, option: str, names: set[str]) -> str:
-    command = [tool("javap"), "-J-XX:TieredStopAtLevel=1", option, "-cp", str(jar), *sorted(names)]
+def javap(build: Path, option: str, names: set[str]) -> str:
+    command = [tool("javap"), "-J-XX:TieredStopAtLevel=1", option, "-cp", class_path(build), *sorted(names)]
     return subprocess.run(command, stdout=subprocess.PIPE, text=True, errors="replace", check=True).stdout
 
 
@@ -154,8 +156,13 @@ def japicmp() -> Path:
     return folder
 
 
-def class_path(jar: Path) -> str:
-    return os.pathsep.join(map(str, [jar, *sorted(jar.parent.glob("lib/*.jar"))]))
+def own_jars(build: Path) -> list[str]:
+    """Returns the jars with Tidemark's classes. Release 0.11.0 has them all in server.jar."""
+    return sorted(map(str, [*build.glob("server.jar"), *build.glob("lib/tidemark-*.jar")]))
+
+
+def class_path(build: Path) -> str:
+    return os.pathsep.join(dict.fromkeys([*own_jars(build), *map(str, sorted(build.glob("lib/*.jar")))]))
 
 
 def tool(name: str) -> str:

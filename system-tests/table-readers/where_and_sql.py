@@ -205,7 +205,7 @@ def condition(field: Field) -> tuple[str, str]:
 
 def read_where(searches: list[tuple[str, str, str]]) -> list[list[int]]:
     java = os.path.join(os.environ["JAVA_HOME"], "bin", "java") if os.environ.get("JAVA_HOME") else "java"
-    jars = "server/target/local/server.jar:server/target/local/lib/*"
+    jars = "server/target/local/lib/*"
     command = [java, "-XX:TieredStopAtLevel=1", "-cp", jars, "system-tests/table-readers/ReadWhere.java", URL]
     lines = "\n".join(f"{topic}\t{typed}" for topic, typed, _ in searches)
     answers: list[list[int]] = [[]]

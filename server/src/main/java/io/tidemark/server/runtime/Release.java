@@ -7,7 +7,7 @@ import java.util.Properties;
 
 /** The release of Tidemark that runs. */
 public final class Release {
-    /** Maven and the start script write this file into the jar. It is missing if an IDE runs the classes. */
+    /** Maven writes this file into the jar. It is missing if an IDE runs the classes. */
     private static final String PROPERTIES = "/META-INF/maven/io.tidemark/tidemark-server/pom.properties";
 
     /** The revision in the parent POM, such as 1.2.3. */

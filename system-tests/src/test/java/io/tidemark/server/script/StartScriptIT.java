@@ -18,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.xml.sax.InputSource;
 
 /**
- * Tests the start script {@code tidemark}. It must find its own directory and Java, and must compile the server if
+ * Tests the start script {@code tidemark}. It must find its own directory and Java, and must build the jars if
  * necessary.
  */
 class StartScriptIT {
@@ -37,42 +38,63 @@ class StartScriptIT {
     private static final List<String> MODULES =
             List.of("storage", "schemas", "api", "lake", "clients/java", "cli", "server");
 
-    /** The classes that the script names to the compiler. */
-    private static final List<String> ENTRY_POINTS = List.of(
-            "cli/src/main/java/io/tidemark/cli/Main.java",
-            "cli/src/main/java/io/tidemark/cli/Rehearsal.java",
-            "server/src/main/java/io/tidemark/testing/TidemarkServer.java",
-            "clients/java/src/main/java/io/tidemark/client/Tidemark.java");
-
     /** What a Java does that is asked to list the classes that it loads. */
     private static final String LIST_CLASSES =
             "case $2 in *DumpLoadedClassList*) echo java/lang/Object >\"${2#*=}\"; esac; ";
 
-    private static final String VERSION_OF_CLONE = "9.8.7-SNAPSHOT";
+    /** What a Java does that has a compiler, and that is asked to run the server. */
+    private static final String JDK = """
+            case "$*" in
+                --list-modules) echo jdk.compiler@17 ;;
+                *"-Dtidemark.buildSeconds=0 "*) echo served ;;
+                *-Dtidemark.buildSeconds=[1-9]*) echo served, with the time of the build ;;
+            esac\
+            """;
 
+    private static final String BUILDING = "building with Maven";
+
+    /** The script in the unpacked archive of this build. */
     private static Path builtScript;
-    private static Path built;
 
     @TempDir
     private Path directory;
 
     private record ScriptResult(int status, String out) {}
 
-    /** Lets the script build a small clone, with the real Maven and the real compiler. */
     @BeforeAll
-    static void scriptRunsTheServer(@TempDir Path parent, @TempDir Path elsewhere) throws Exception {
-        builtScript = smallClone(parent);
-        built = builtScript.resolveSibling("server/target/local");
+    static void unpackTheArchive(@TempDir Path folder) throws Exception {
+        builtScript = ServerProcess.unpackArchive(folder);
+    }
 
-        ScriptResult ended = run(List.of(builtScript.toString(), "local", "--help"), elsewhere, JAVA);
-
-        assertThat(ended.status()).as(ended.out()).isZero();
-        assertThat(ended.out()).contains("getting the libraries", "compiling the server", "usage: tidemark local");
-
-        ScriptResult audit = run(List.of(builtScript.toString(), "audit"), elsewhere, JAVA);
-
-        assertThat(audit)
+    @Test
+    void commandRunsInTheDirectoryOfTheCaller() throws Exception {
+        assertThat(run(List.of(builtScript.toString(), "audit"), JAVA))
                 .isEqualTo(new ScriptResult(2, "tidemark: not audited: there is no data directory .tidemark\n"));
+    }
+
+    @Test
+    void mavenBuildsACloneWithTheLibrariesOfTheArchiveAndAgainAfterEachChange() throws Exception {
+        Path script = smallClone(directory);
+        List<String> command = List.of(script.toString(), "local");
+
+        writeMain(script, "System.out.println(\"first\");");
+        assertThat(run(command, JAVA).out())
+                .containsSubsequence("building with Maven", "/9] Tidemark storage\n", "/9] Tidemark commands\n")
+                .endsWith(" s\nfirst\n");
+        assertThat(run(command, JAVA)).isEqualTo(new ScriptResult(0, "first\n"));
+        assertThat(librariesIn(script.resolveSibling("server/target/local")))
+                .isNotEmpty()
+                .containsExactlyInAnyOrder(librariesIn(builtScript.getParent()));
+
+        writeMain(script, "mistake");
+        ScriptResult failed = run(command, JAVA);
+        assertThat(failed.status()).isEqualTo(1);
+        assertThat(failed.out())
+                .contains("Main.java:[1,", "the build has failed")
+                .doesNotContain("first\n");
+
+        writeMain(script, "System.out.println(\"second\");");
+        assertThat(run(command, JAVA).out()).endsWith(" s\nsecond\n");
     }
 
     @Test
@@ -105,25 +127,25 @@ class StartScriptIT {
         assertThat(ended.out().lines())
                 .startsWith("in " + directory.toRealPath())
                 .endsWith("[io.tidemark.cli.Main]", "[local]", "[--data]", "[my data]")
-                .contains("[" + built.toRealPath() + "/server.jar:" + built.toRealPath() + "/lib/*]");
+                .contains("[" + builtScript.toRealPath().resolveSibling("lib") + "/*]");
     }
 
+    /** MaxRAM takes the place of the memory that Java finds in the machine or container. */
     @ParameterizedTest
-    @CsvSource({"1024, server, 768", "2048, server, 1024", "2048, local, 1024", "2048, audit, 768"})
-    void serverGetsHalfOfASmallMachineButNeverLessThanACommand(long machineMb, String command, int heapMb)
-            throws Exception {
-        executable(directory.resolve("sysctl"), "echo " + (machineMb << 20));
-        Path java = java("17.0.1", "echo \"$@\"");
-        String path = "PATH=" + directory + ":" + System.getenv("PATH");
+    @CsvSource({
+        "-XX:MaxRAM=1g, server, 512",
+        "-XX:MaxRAM=3g, local, 1536",
+        "-XX:MaxRAM=16g, local, 2048",
+        "-XX:MaxRAM=16g, local --in-memory, 4608",
+        "-XX:MaxRAM=16g, audit, 768",
+        "-Xmx3g, server, 3072"
+    })
+    void serverGetsHalfOfTheMachineUpToALimit(String option, String words, long heapMb) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                "env", "TIDEMARK_JAVA_OPTIONS=" + option + " -XX:+PrintFlagsFinal -version", builtScript.toString()));
+        command.addAll(List.of(words.split(" ")));
 
-        assertThat(run(List.of("env", path, fakeArchive().toString(), command), java.toString())
-                        .out())
-                .contains("-Xmx" + heapMb + "m ");
-    }
-
-    private Path fakeArchive() throws IOException {
-        Path home = Files.createDirectories(directory.resolve("archive/lib")).getParent();
-        return Files.copy(builtScript, home.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
+        assertThat(run(command, JAVA).out()).containsPattern(" MaxHeapSize += " + (heapMb << 20) + " ");
     }
 
     @Test
@@ -145,32 +167,30 @@ class StartScriptIT {
     @Test
     void nextStartRecompilesIfSourceChangedDuringTheBuild() throws Exception {
         Path script = fakeClone(directory);
-        String editing = java("17.0.1", compiler("sleep 1; touch storage/src/main/java/Source.java; sleep 1"))
-                .toString();
-        String idle = java("17.0.1", compiler("true")).toString();
+        List<String> command = List.of(script.toString(), "local");
+        String java = java("17.0.1", JDK).toString();
 
-        assertThat(run(List.of(script.toString(), "local"), editing).out())
-                .contains("getting the libraries", "compiling the server")
-                .endsWith("served, with the time of the build\n");
-        assertThat(run(List.of(script.toString(), "local"), idle).out())
-                .doesNotContain("getting the libraries")
-                .contains("compiling the server", "served");
-        assertThat(run(List.of(script.toString(), "local"), idle).out()).isEqualTo("served\n");
+        fakeMaven(script, "sleep 1; touch storage/src/main/java/Source.java; sleep 1");
+        assertThat(run(command, java).out()).contains(BUILDING).endsWith("served, with the time of the build\n");
+        fakeMaven(script, "true");
+        assertThat(run(command, java).out()).contains(BUILDING, "served");
+        assertThat(run(command, java).out()).isEqualTo("served\n");
     }
 
     @Test
     void secondCommandWaitsForTheBuildOfTheFirstAndUsesIt() throws Exception {
         Path script = fakeClone(directory);
-        Path java = java("17.0.1", compiler("until [ -f finish ]; do sleep 0.1; done"));
+        Path java = java("17.0.1", JDK);
+        fakeMaven(script, "until [ -f finish ]; do sleep 0.1; done");
         try {
-            Path first = startInBackground(script, java, "compiling the server");
+            Path first = startInBackground(script, java, BUILDING);
             Path second = startInBackground(script, java, "waiting for the build of another command");
 
             Files.createFile(script.resolveSibling("finish"));
 
             awaitText(first, "served");
             awaitText(second, "served");
-            assertThat(second).content().doesNotContain("getting the libraries", "compiling");
+            assertThat(second).content().doesNotContain(BUILDING);
         } finally {
             Files.writeString(script.resolveSibling("finish"), "");
         }
@@ -179,13 +199,13 @@ class StartScriptIT {
     @Test
     void buildThatWasKilledDoesNotBlockTheNext() throws Exception {
         Path script = fakeClone(directory);
-        String killing = java("17.0.1", compiler("kill -9 $PPID")).toString();
-        String idle = java("17.0.1", compiler("true")).toString();
+        List<String> command = List.of(script.toString(), "local");
+        String java = java("17.0.1", JDK).toString();
 
-        assertThat(run(List.of(script.toString(), "local"), killing).status()).isEqualTo(1);
-        assertThat(run(List.of(script.toString(), "local"), idle).out())
-                .contains("compiling the server", "served")
-                .doesNotContain("waiting");
+        fakeMaven(script, "kill -9 $PPID; exit");
+        assertThat(run(command, java).status()).isEqualTo(1);
+        fakeMaven(script, "true");
+        assertThat(run(command, java).out()).contains(BUILDING, "served").doesNotContain("waiting");
     }
 
     @Test
@@ -201,10 +221,10 @@ class StartScriptIT {
         ScriptResult first = run(command, JAVA);
 
         assertThat(first.out()).startsWith("usage: tidemark topics");
-        // Java's default archive lacks this class. Java 17 leaves out the jars of this clone, whose path has a space.
+        // Java's default archive lacks this class.
         assertThat(directory.resolve("classes")).content().contains("java.sql.Time source: shared objects file");
 
-        File[] archives = built.toFile().listFiles((folder, name) -> name.contains(".jsa"));
+        File[] archives = builtScript.resolveSibling("lib").toFile().listFiles((folder, name) -> name.contains(".jsa"));
         assertThat(archives).hasSize(1);
         Files.delete(archives[0].toPath());
         Files.writeString(archives[0].toPath(), "damaged".repeat(1_000));
@@ -215,9 +235,7 @@ class StartScriptIT {
     void javaThatCannotWriteAnArchiveIsAskedOnlyOnce() throws Exception {
         List<String> command = List.of(fakeClone(directory).toString(), "topics");
         String java = java(
-                        "17.0.1",
-                        LIST_CLASSES + "case \"$*\" in *Archive*) echo asked >>asked; exit 1; esac; "
-                                + compiler("true"))
+                        "17.0.1", LIST_CLASSES + "case \"$*\" in *Archive*) echo asked >>asked; exit 1; esac; " + JDK)
                 .toString();
 
         assertThat(run(command, java).out()).contains("served");
@@ -254,11 +272,11 @@ class StartScriptIT {
     void versionIsThatOfThePom() throws Exception {
         assertThat(run(List.of(builtScript.toString(), "--version"), JAVA))
                 .isEqualTo(new ScriptResult(
-                        0, "tidemark " + VERSION_OF_CLONE + "\nnewest layout " + Migration.NEWEST_LAYOUT + "\n"));
+                        0, "tidemark " + versionInPom() + "\nnewest layout " + Migration.NEWEST_LAYOUT + "\n"));
     }
 
     @Test
-    void serverStartsFromReleaseArchiveWithoutABuildAndWithTheSameLibraries() throws Exception {
+    void serverStartsFromReleaseArchiveWithoutABuild() throws Exception {
         String kafkaPort = Integer.toString(FreePort.find());
         try (ServerProcess server = ServerProcess.startFromArchive(
                 directory,
@@ -287,9 +305,6 @@ class StartScriptIT {
                     .asString()
                     .contains("there are no logins");
         }
-        assertThat(librariesIn(directory))
-                .as("the libraries of the archive, compared with those of the script")
-                .containsExactlyInAnyOrder(librariesIn(built));
     }
 
     @Test
@@ -310,11 +325,10 @@ class StartScriptIT {
         executable(script.resolveSibling("mvnw"), "echo 'no route to host'; exit 1");
 
         ScriptResult ended =
-                run(List.of(script.toString(), "local"), java("17.0.1", "true").toString());
+                run(List.of(script.toString(), "local"), java("17.0.1", JDK).toString());
 
         assertThat(ended.status()).isEqualTo(1);
-        assertThat(ended.out())
-                .endsWith("no route to host\ntidemark: Maven cannot get the libraries; its messages are above\n");
+        assertThat(ended.out()).contains("no route to host\ntidemark: the build has failed");
     }
 
     /** Starts the script, and waits until it prints the text. Returns the file with its output. */
@@ -335,31 +349,30 @@ class StartScriptIT {
         return home.resolve("lib").toFile().list((folder, name) -> !name.startsWith("tidemark-"));
     }
 
-    /**
-     * Creates a clone with the real POMs, but only the sources of the entry points. Its Maven adds the jars of this build
-     * to the libraries, so the other classes need not be compiled again. Returns its start script.
-     */
-    private static Path smallClone(Path parent) throws Exception {
+    /** Creates a clone with the real POMs and the real Maven, but without sources. Returns its start script. */
+    private static Path smallClone(Path parent) throws IOException {
         Path script = fakeClone(parent);
-        List<String> files = new ArrayList<>(ENTRY_POINTS);
-        MODULES.forEach(module -> files.add(module + "/pom.xml"));
+        List<String> files =
+                new ArrayList<>(List.of("pom.xml", "mvnw", ".mvn/jvm.config", ".mvn/wrapper/maven-wrapper.properties"));
+        Stream.concat(MODULES.stream(), Stream.of("cli/local", "functions", "testing", "benchmarks"))
+                .forEach(module -> files.add(module + "/pom.xml"));
         for (String file : files) {
             Files.createDirectories(script.resolveSibling(file).getParent());
-            Files.copy(PROJECT.resolve(file), script.resolveSibling(file), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(
+                    PROJECT.resolve(file),
+                    script.resolveSibling(file),
+                    StandardCopyOption.REPLACE_EXISTING,
+                    StandardCopyOption.COPY_ATTRIBUTES);
         }
-        // With a version of its own, the clone cannot print the one in these jars by mistake.
-        Path pom = PROJECT.resolve("pom.xml");
-        String version = versionInPom();
-        Files.writeString(
-                script.resolveSibling("pom.xml"),
-                Files.readString(pom).replace("<revision>" + version, "<revision>" + VERSION_OF_CLONE));
-        executable(script.resolveSibling("mvnw"), """
-            '%1$s/mvnw' "$@"
-            for module in %2$s; do
-                cp '%1$s'/$module/target/tidemark-*-%3$s.jar server/target/local/lib.new
-            done\
-            """.formatted(PROJECT, String.join(" ", MODULES), version));
         return script;
+    }
+
+    private static void writeMain(Path script, String statement) throws IOException {
+        Path folder = Files.createDirectories(script.resolveSibling("cli/src/main/java/io/tidemark/cli"));
+        Files.writeString(
+                folder.resolve("Main.java"),
+                "package io.tidemark.cli; public class Main { public static void main(String[] words) { %s } }"
+                        .formatted(statement));
     }
 
     private static String versionInPom() throws XPathExpressionException {
@@ -374,25 +387,17 @@ class StartScriptIT {
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));
             Files.createFile(root.resolve(module).resolve("pom.xml"));
         }
-        Files.createDirectories(root.resolve("server/src/main/resources"));
+        Files.createFile(Files.createDirectory(root.resolve("cli/local")).resolve("pom.xml"));
         Files.createFile(root.resolve("pom.xml"));
         Path script =
                 Files.copy(PROJECT.resolve("tidemark"), root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
-        executable(root.resolve("mvnw"), "echo BUILD SUCCESS");
+        fakeMaven(script, "true");
         return script;
     }
 
-    /** Returns shell code for a fake {@code java}. When asked to compile, it runs {@code commands} instead. */
-    private static String compiler(String commands) {
-        return """
-            case "$*" in
-                --list-modules) echo jdk.compiler@17 ;;
-                *jdk.compiler*) %s ;;
-                *jdk.jartool*) touch server/target/local/server.jar.new ;;
-                *"-Dtidemark.buildSeconds=0 "*) echo served ;;
-                *-Dtidemark.buildSeconds=[1-9]*) echo served, with the time of the build ;;
-            esac\
-            """.formatted(commands);
+    /** Gives a clone a Maven that runs {@code commands}, and then reports a success. */
+    private static void fakeMaven(Path script, String commands) throws IOException {
+        executable(script.resolveSibling("mvnw"), commands + "; mkdir server/target/local/lib.new; echo BUILD SUCCESS");
     }
 
     private static void executable(Path file, String commands) throws IOException {
@@ -418,11 +423,6 @@ class StartScriptIT {
     }
 
     private ScriptResult run(List<String> command, String javaHome) throws IOException, InterruptedException {
-        return run(command, directory, javaHome);
-    }
-
-    private static ScriptResult run(List<String> command, Path directory, String javaHome)
-            throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", javaHome);
