@@ -57,8 +57,8 @@ class CopyCommandIT {
     Path directory;
 
     static Stream<String> samples() {
-        return Stream.of("0.10.0", "0.9.0", "5", "0.7.0", "0.6.0", "0.5.0", "4", "3", "2")
-                .limit(SeededTestRunner.size(1, 9));
+        return Stream.of("0.11.0", "0.10.0", "0.9.0", "5", "0.7.0", "0.6.0", "0.5.0", "4", "3", "2")
+                .limit(SeededTestRunner.size(1, 10));
     }
 
     @Nested

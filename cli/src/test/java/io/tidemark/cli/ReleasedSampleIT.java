@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goes on with the schemas, loads and tables of the releases. The expected values are those in {@code WriteLayout4}. */
 @ParameterizedClass
-@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"})
+@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"})
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 @Exhaustive
 final class ReleasedSampleIT {

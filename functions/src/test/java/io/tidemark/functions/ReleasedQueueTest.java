@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Goes on with the queues, configs, filters and conditions of the releases. See {@code WriteRelease050} and its subclasses. */
 @SuppressWarnings("NullAway.Init") // each test opens its release
 class ReleasedQueueTest {
-    static final List<String> RELEASES = List.of("0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0");
+    static final List<String> RELEASES = List.of("0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0");
     private static final String SORTERS = "/topics/tasks/queues/sorters";
     private static final String SHIPPERS = "/topics/parcels/queues/shippers";
     private static final String PRINTERS = "/topics/labels/queues/printers";
@@ -142,7 +142,7 @@ class ReleasedQueueTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"})
     void releasedRecordWaitsForItsTimeAndTheDeadLetterKeepsItsReason(String release) throws IOException {
         open(release);
         assertHas(send("GET", "/topics/dlq.sorters/partitions/0/records?offset=earliest", ""), released("reasons"));
@@ -159,7 +159,7 @@ class ReleasedQueueTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"})
     void functionOfAQueueKeepsItsSettingsAndGetsItsRecordAndItsRedrive(String release) throws IOException {
         open(release);
         assertThat(send("GET", SHIPPERS, "").path("function").toString())

@@ -146,7 +146,7 @@ final class ReleasedDeploymentTest {
                 .run(true);
     }
 
-    private static void assertRecordsAreIn(Tidemark log) {
+    static void assertRecordsAreIn(Tidemark log) {
         assertThat(values(log, "joined"))
                 .containsExactly("0".repeat(5_000), "1".repeat(5_000), "2".repeat(5_000), "3".repeat(5_000));
         assertThat(values(log, "claimed")).containsExactly("0".repeat(5_000));
@@ -178,7 +178,12 @@ final class ReleasedDeploymentTest {
     }
 
     private ItemStore table(String name) {
-        return new ForwardingItemStore(store.items()) {
+        return asTable(store.items(), name);
+    }
+
+    /** Makes the items of a directory look like a table of this name. */
+    static ItemStore asTable(ItemStore items, String name) {
+        return new ForwardingItemStore(items) {
             @Override
             public Optional<String> tableName() {
                 return Optional.of(name);

@@ -62,7 +62,7 @@ class ReleasedDirectoriesTest {
 
     @Test
     void directoryOfTheNewestReleaseAnswersLikeIt() throws IOException {
-        ReleasedSample sample = ReleasedSample.ofRelease("0.10.0", directory);
+        ReleasedSample sample = ReleasedSample.ofRelease("0.11.0", directory);
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             new MigratedSample(sample, store.objects(), store.items()).assertAnswersLikeItsRelease();
         }
@@ -81,7 +81,9 @@ class ReleasedDirectoriesTest {
         "0.9.0, false",
         "0.9.0, true",
         "0.10.0, false",
-        "0.10.0, true"
+        "0.10.0, true",
+        "0.11.0, false",
+        "0.11.0, true"
     })
     @Exhaustive
     void directoryOfAReleaseAnswersLikeItAndWorkGoesOn(String version, boolean killed) throws IOException {

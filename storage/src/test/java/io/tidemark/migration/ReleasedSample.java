@@ -29,7 +29,7 @@ public record ReleasedSample(int layout, Path data, List<String> answers) {
             case "0.4.0" -> stopped(4, into);
             case "0.5.0", "0.6.0", "0.7.0" -> unpack("release-" + version, 4, into);
             case "0.8.0" -> stopped(5, into);
-            case "0.9.0", "0.10.0" -> unpack("release-" + version, 5, into);
+            case "0.9.0", "0.10.0", "0.11.0" -> unpack("release-" + version, 5, into);
             default -> throw new IllegalArgumentException("there is no sample of release " + version);
         };
     }
