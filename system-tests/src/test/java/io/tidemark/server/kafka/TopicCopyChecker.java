@@ -31,7 +31,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * the target topic, and watches the copiers' committed offsets.
  */
 public final class TopicCopyChecker implements AutoCloseable {
-    private static final int PARTITIONS = 4;
+    public static final int PARTITIONS = 4;
 
     /**
      * The checker stops producing while the target topic is this many records behind the source topic. This limits the
