@@ -828,7 +828,7 @@ paths:
       description: |
         Appends a tombstone, and stores an order for it. Maintenance then removes each earlier record of this partition
         that has exactly this key, and `delete.retention.ms` later the tombstone. All other records stay. This cannot be undone.
-        After a failure, send the request again. The data needs layout 5, and a partition can have 2,000 unfinished erasures.
+        After a failure, send the request again. A partition can have 2,000 unfinished erasures.
       requestBody:
         required: true
         content:
@@ -4171,7 +4171,7 @@ components:
       type: [boolean, "null"]
       default: true
     SubscriptionDecode:
-      description: whether the function gets JSON for each key and value that has a schema; needs layout 4
+      description: whether the function gets JSON for each key and value that has a schema
       type: [boolean, "null"]
       default: false
     SubscriptionBatchWindowMs:

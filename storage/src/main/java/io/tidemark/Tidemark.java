@@ -36,6 +36,7 @@ import io.tidemark.log.UserIdempotencyKeys;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.migration.LayoutRaisingItemStore;
 import io.tidemark.pacing.Timing;
 import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.LookupBuffers;
@@ -155,7 +156,8 @@ public final class Tidemark {
         this(objects, items, environment, TidemarkSettings.DEFAULT);
     }
 
-    public Tidemark(ObjectStore bucket, ItemStore table, RuntimeEnvironment environment, TidemarkSettings settings) {
+    public Tidemark(ObjectStore bucket, ItemStore store, RuntimeEnvironment environment, TidemarkSettings settings) {
+        ItemStore table = LayoutRaisingItemStore.of(store);
         // Appends, maintenance and heartbeats must see throttling, because they adapt to it. They get the stores
         // as they are. For all other work, a throttled call is repeated.
         ItemStore items = new RetryingItemStore(table, environment);

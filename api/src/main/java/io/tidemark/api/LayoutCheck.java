@@ -1,8 +1,7 @@
 package io.tidemark.api;
 
-import io.tidemark.migration.Migration;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 
 /** The check of the stored layout with which each function starts. */
@@ -12,9 +11,9 @@ public final class LayoutCheck {
     private LayoutCheck() {}
 
     /** Data of an earlier layout does not prevent the start, so that a deployment can come before the migration. */
-    public static void refuseNewerLayout(ItemStore items, RuntimeEnvironment environment) {
+    public static void refuseNewerLayout(ItemStore items) {
         try {
-            new Migration(items, environment).refuseNewerLayout();
+            StoreLayout.read(items);
         } catch (StoreUnavailableException e) {
             // Each item has its own version too, so no request can misread newer data.
             LOG.log(

@@ -7,10 +7,9 @@ import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
-import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.log.PartitionOffsets;
+import io.tidemark.migration.Migration;
 import io.tidemark.repair.LogRepair;
 import io.tidemark.repair.RepairPlan;
 import io.tidemark.server.ItemAndObjectStores;
@@ -40,14 +39,9 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
                 text.say("", "was dropped since that time. If you switch, delete those of the tables created since.");
                 text.say("", "Nothing else deletes them. See docs/reference/recovery.md#folders-that-you-must-delete.");
             }
-            if (new StoreLayout(restored.items(), environment.clock()).reaches(ItemFormatVersion.SWAPS)) {
-                repair(restored, givesUp, confirmation);
-            } else {
-                text.say(
-                        "skipped",
-                        "the repair, which needs layout 5. If the audit finds missing objects, migrate, and repeat:");
-                text.command(text.tidemark("migrate", table));
-            }
+            // A sound table gets no write that would raise its layout.
+            new Migration(restored.items(), environment).run(Migration.Mode.PACED, progress -> {});
+            repair(restored, givesUp, confirmation);
             audit(restored);
             Tidemark log = new Tidemark(restored.objects(), restored.items(), environment);
             try (ItemAndObjectStores used = live.openTableInUse()) {

@@ -28,8 +28,9 @@ import picocli.CommandLine.Spec;
         name = "migrate",
         description = "convert the stored data of an earlier release; can be stopped and run again",
         footer = {
-            "From layout 1, first stop all functions and servers of the earlier release. From layout 2, 3 or 4,"
-                    + " first upgrade all of them. --dry-run shows the layout. See docs/upgrading.md.",
+            "Only layout 1 needs this command: first stop all functions and servers of the earlier release. Each"
+                    + " process raises layout 2, 3 or 4 before its first write. --dry-run shows the layout. See"
+                    + " docs/upgrading.md.",
             "",
             "Exit status: 0 if the data is converted, 1 if it is not."
         })

@@ -56,7 +56,7 @@ class MigrateCommandTest {
     }
 
     @Test
-    void serverLeavesADirectoryOfLayout3InItsLayout() throws IOException, StartupException {
+    void serverRaisesADirectoryOfLayout3() throws IOException, StartupException {
         Path data = ReleasedSample.killed(3, directory).data();
 
         ItemAndObjectStores.open(new StorageBackend.Directory(data), ProductionRuntimeEnvironment.create())
@@ -64,7 +64,7 @@ class MigrateCommandTest {
 
         assertThat(CommandResult.of("migrate", "--data", data.toString(), "--dry-run")
                         .out())
-                .startsWith("Would migrate from layout 3 to layout 5");
+                .startsWith("The data has layout 5");
     }
 
     @ParameterizedTest

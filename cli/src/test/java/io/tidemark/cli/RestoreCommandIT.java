@@ -6,6 +6,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -579,18 +580,15 @@ class RestoreCommandIT {
     }
 
     @Test
-    void tableOfAnOlderLayoutIsAuditedWithoutARepairOrAMigration() {
-        env.keepLayout2();
+    void restoredTableOfAnOlderLayoutIsRaisedAndTheLiveTableIsNot() {
         writeToBothPartitions();
+        env.nameLayout(2);
         String restored = copyTable("restored", TIME);
-        assertThat(restore(AT_TIME).out()).contains("skipped", "migrate --table " + restored, "adopt-bucket");
 
-        restore("--resume-maintenance");
-        maintain(3);
-        CommandResult damaged = restore(AT_TIME);
+        assertThat(restore(AT_TIME).out()).contains("adopt-bucket").doesNotContain("migrate");
 
-        assertThat(damaged.err()).contains("the audit has findings");
-        assertThat(damaged.out()).contains("skipped", "OBJECT_IS_COMPLETE").doesNotContain("next ");
+        assertThat(StoreLayout.read(env.items())).isEqualTo(2);
+        assertThat(run("migrate", restored, "--dry-run").out()).startsWith("The data has layout 5");
     }
 
     @Test

@@ -102,7 +102,7 @@ final class HandlerDependencyFactory {
 
     private HandlerDependencies service(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
-        LayoutCheck.refuseNewerLayout(items, environment);
+        LayoutCheck.refuseNewerLayout(items);
         HandlerDependencies service = connect(
                         objects, items, environment, settings, settings.clusterId(), System.out::println)
                 .with(delivery(settings))

@@ -2,7 +2,9 @@ package io.tidemark.server;
 
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.StoreLimitVariables;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.UnfinishedCopy;
+import io.tidemark.migration.LayoutRaisingItemStore;
 import io.tidemark.migration.Migration;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.runtime.ServerHeap;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The item store and the object store that a command has opened. They must be closed when the command ends.
  *
+ * @param items raises the layout of the store before its first write
  * @param embedded the owner of both stores, unless they are on AWS
  */
 public record ItemAndObjectStores(
@@ -35,8 +38,9 @@ public record ItemAndObjectStores(
         implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ItemAndObjectStores.class);
 
-    /** A server does not raise a directory from this layout on, so that the release that wrote it still opens it. */
-    private static final long LAYOUT_THAT_STAYS = 3;
+    public ItemAndObjectStores {
+        items = LayoutRaisingItemStore.of(items);
+    }
 
     /**
      * Opens the stores for a server. Converts a data directory of an earlier release. A table is only checked, because
@@ -46,7 +50,7 @@ public record ItemAndObjectStores(
      */
     public static ItemAndObjectStores open(StorageBackend location, RuntimeEnvironment environment)
             throws StartupException {
-        ItemAndObjectStores stores = open(location, environment, path -> upgrade(path, environment));
+        ItemAndObjectStores stores = open(location, environment, ItemAndObjectStores::upgrade);
         try {
             if (UnfinishedCopy.isIn(stores.items())) {
                 throw new StartupException(UnfinishedCopy.MESSAGE);
@@ -70,7 +74,7 @@ public record ItemAndObjectStores(
     public static ItemAndObjectStores openForMigration(StorageBackend location, RuntimeEnvironment environment)
             throws StartupException {
         checkExists(location);
-        return open(location, environment, path -> upgrade(path, environment));
+        return open(location, environment, ItemAndObjectStores::upgrade);
     }
 
     /** Opens the target of a copy. A new directory is only for its owner, because it gets the users. Throws like {@link #open}. */
@@ -109,8 +113,8 @@ public record ItemAndObjectStores(
         }
     }
 
-    private static EmbeddedStore upgrade(Path path, RuntimeEnvironment environment) {
-        return EmbeddedStore.openAndUpgrade(path, items -> new Migration(items, environment).refuseNewerLayout());
+    private static EmbeddedStore upgrade(Path path) {
+        return EmbeddedStore.openAndUpgrade(path, StoreLayout::read);
     }
 
     private static ItemAndObjectStores open(
@@ -160,9 +164,6 @@ public record ItemAndObjectStores(
     private void convert(Path directory, RuntimeEnvironment environment) {
         Migration migration = new Migration(items, environment);
         long layout = migration.layout();
-        if (layout >= LAYOUT_THAT_STAYS && copyOfItemFiles().isEmpty()) {
-            return;
-        }
         if (layout == 1 || copyOfItemFiles().isPresent()) {
             LOG.warn(
                     "converting data directory {} from layout {} to layout {}, which earlier releases cannot open{}",
@@ -184,8 +185,7 @@ public record ItemAndObjectStores(
      */
     public void checkLayout(RuntimeEnvironment environment) throws StartupException {
         if (new Migration(items, environment).layout() == 1) {
-            throw new StartupException("the data has layout 1 of an earlier release. To convert it, stop all processes"
-                    + " of that release and run `tidemark migrate`; see docs/upgrading.md");
+            throw new StartupException(Migration.NEEDED);
         }
     }
 

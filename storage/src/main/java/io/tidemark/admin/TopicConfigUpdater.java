@@ -32,23 +32,18 @@ final class TopicConfigUpdater {
     private final ItemStore items;
     private final RuntimeEnvironment environment;
     private final UncachedTopicReader topics;
-    private final ConfigLayoutGate layoutGate;
     private final TableConfigRules tableRules;
 
     TopicConfigUpdater(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
         this.environment = environment;
         this.topics = new UncachedTopicReader(items, environment.executor());
-        this.layoutGate = new ConfigLayoutGate(items, environment.clock());
         this.tableRules = new TableConfigRules(items);
     }
 
     /** Returns the configs that the topic would have after these changes. Writes nothing. */
     ResultOrError<TopicConfig> validate(Topic topic, List<TopicConfigChange> changes) {
-        return topic.config()
-                .altered(changes)
-                .then(config -> layoutGate.check(topic.config(), config))
-                .then(config -> tableRules.checkChange(topic, config));
+        return topic.config().altered(changes).then(config -> tableRules.checkChange(topic, config));
     }
 
     ResultOrError<Topic> alter(TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {

@@ -4,7 +4,6 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.PendingTopicPurge.Cause;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.record.KafkaError;
@@ -18,7 +17,6 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
@@ -59,7 +57,6 @@ final class TopicCreator {
     private final UncachedTopicReader topics;
     private final TopicDeleter deletion;
     private final TopicDefaults defaults;
-    private final ConfigLayoutGate layoutGate;
     private final TableConfigRules tableRules;
 
     TopicCreator(ItemStore items, RuntimeEnvironment environment, TopicDefaults defaults) {
@@ -67,7 +64,6 @@ final class TopicCreator {
         this.items = items;
         this.environment = environment;
         this.topics = new UncachedTopicReader(items, environment.executor());
-        this.layoutGate = new ConfigLayoutGate(items, environment.clock());
         this.tableRules = new TableConfigRules(items);
         this.deletion = new TopicDeleter(items, environment);
     }
@@ -92,13 +88,11 @@ final class TopicCreator {
                         TopicId.random(environment.random()),
                         now,
                         name.isInternal() ? TopicDefaults.KAFKA : defaults)
-                .then(topic ->
-                        layoutGate.check(TopicConfig.DEFAULTS, topic.config()).map(config -> topic))
                 .then(tableRules::checkNew);
     }
 
     private ResultOrError<Topic> create(Topic topic) {
-        if (!new StoreLayout(items, environment.clock()).startIfNoTopicExists()) {
+        if (UnfinishedCopy.isIn(items)) {
             return ResultOrError.failure(KafkaError.POLICY_VIOLATION, UnfinishedCopy.MESSAGE);
         }
         PendingTopicPurge entry = new PendingTopicPurge(

@@ -2,7 +2,6 @@ package io.tidemark.compaction;
 
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.ParallelTaskRunner;
@@ -31,7 +30,6 @@ public final class LogCompactor {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
     private final int mapSizeBytes;
-    private final StoreLayout layout;
 
     /**
      * Creates a log compaction with a memory limit.
@@ -45,7 +43,6 @@ public final class LogCompactor {
         this.heads = new PartitionHeadStore(items);
         this.environment = environment;
         this.mapSizeBytes = mapSizeBytes;
-        this.layout = new StoreLayout(items, environment.clock());
     }
 
     /**
@@ -59,7 +56,7 @@ public final class LogCompactor {
         }
         try {
             CompactionOutcome outcome = runForNewRecords(task, false);
-            if (!hasWaited(outcome) || task.head().offsets().merged() == 0 || !layout.allowsSwaps()) {
+            if (!hasWaited(outcome) || task.head().offsets().merged() == 0) {
                 return outcome;
             }
             SwapItem.Passes passes = SwapItem.read(items, task.partition()).passes();
@@ -138,7 +135,7 @@ public final class LogCompactor {
 
     private CompactionOutcome pass(CompactionInput task, UncompactedRange range) {
         SegmentSwapper swapper = SegmentSwapper.open(items, objects, environment, task.partition());
-        if (!swapper.state().isStored() && layout.allowsSwaps() && !swapper.prepare()) {
+        if (!swapper.prepare()) {
             return new CompactionOutcome.Overtaken("another run has begun a pass");
         }
         return new PartitionCompactionRun(items, objects, environment, task, swapper).run(range, mapSizeBytes);

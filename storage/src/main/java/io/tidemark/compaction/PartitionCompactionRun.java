@@ -41,9 +41,6 @@ final class PartitionCompactionRun {
     private final CompactionInput task;
     private final SegmentSwapper swapper;
 
-    /** Before layout 5, a pass writes the items of segments directly. */
-    private final boolean swaps;
-
     private long horizonMs = Long.MAX_VALUE;
     private int segmentsRead;
     private int segmentsRewritten;
@@ -64,7 +61,6 @@ final class PartitionCompactionRun {
         this.environment = environment;
         this.task = task;
         this.swapper = swapper;
-        this.swaps = swapper.state().isStored();
     }
 
     /** Stops a compaction early. Caught in {@link PartitionCompactionRun#run}. */
@@ -90,7 +86,7 @@ final class PartitionCompactionRun {
             readKeys(keys, range.from(), aborted, scanDeadline);
             rewriteSegments(startPoint, keys, aborted);
             boolean more = keys.end() < range.to() || range.blockedUntil().isPresent();
-            return commit(keys, more, cursor);
+            return commit(keys, more);
         } catch (EndedEarly ended) {
             return ended.outcome;
         }
@@ -154,10 +150,9 @@ final class PartitionCompactionRun {
     }
 
     private Optional<LogSegment> rewrite(LogSegment segment, OutdatedRecordRemover filter) {
-        long layout = swaps ? ItemFormatVersion.SWAPS : Math.max(task.head().layout(), segment.layout());
         // The time of the table is a request, which an unchanged segment does not need.
-        try (SegmentRewriter rewrite = new SegmentRewriter(
-                objects, batches, task.partition(), List.of(segment), layout, swapper::newObjectId)) {
+        try (SegmentRewriter rewrite =
+                new SegmentRewriter(objects, batches, task.partition(), List.of(segment), swapper::newObjectId)) {
             Optional<LogSegment> rewritten = rewrite.run(filter::apply);
             segmentsRead++;
             segmentsRewritten += rewritten.isPresent() ? 1 : 0;
@@ -169,11 +164,7 @@ final class PartitionCompactionRun {
 
     /** A swap also stores the cursor. A stopped pass may have lowered the dirty ratio, and must go on all the same. */
     private void replace(LogSegment segment, LogSegment rewritten, CompactionCursor before) {
-        boolean isReplaced = swaps
-                ? swapper.swap(List.of(segment), rewritten.with(segment.history()), stateWith(before))
-                : items.put(key(segment), rewritten.encode(), List.of(segment.unchangedCondition()))
-                        instanceof ConditionalWriteResult.Applied;
-        if (!isReplaced) {
+        if (!swapper.swap(List.of(segment), rewritten.with(segment.history()), stateWith(before))) {
             throw overtaken(segment);
         }
     }
@@ -215,15 +206,7 @@ final class PartitionCompactionRun {
 
     /** Saves the progress, so that the next maintenance run can resume this compaction. */
     private void saveCursor(KeyOffsetTableBuilder keys, long next, CompactionTransactionTracker transactions) {
-        CompactionCursor cursor = cursorAt(keys, next, transactions);
-        if (swaps) {
-            swapper.save(stateWith(cursor));
-        } else {
-            items.put(
-                    CompactionCursor.key(task.partition()),
-                    cursor.encode(),
-                    List.of(SwapItem.NONE.unchangedCondition()));
-        }
+        swapper.save(stateWith(cursorAt(keys, next, transactions)));
         LOG.warn(
                 "compaction ran out of time and continues in the next run, topic={} partition={} next={}"
                         + " scanEnd={} segments={} rewritten={}",
@@ -235,7 +218,7 @@ final class PartitionCompactionRun {
                 segmentsRewritten);
     }
 
-    private CompactionOutcome commit(KeyOffsetTableBuilder keys, boolean more, Optional<CompactionCursor> cursor) {
+    private CompactionOutcome commit(KeyOffsetTableBuilder keys, boolean more) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(
@@ -247,16 +230,10 @@ final class PartitionCompactionRun {
                 instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
             return new CompactionOutcome.Overtaken("another run has compacted the partition");
         }
-        if (swaps) {
-            // Segments have shrunk, so the search for joins begins again. If this write is lost, another pass is due.
-            swapper.save(swapper.state()
-                    .with(new SwapItem.Passes(Optional.empty(), horizonMs, keys.end()))
-                    .with(SwapItem.Search.NONE));
-        } else {
-            // compaction is complete, so its saved progress is no longer needed
-            cursor.ifPresent(
-                    found -> items.delete(CompactionCursor.key(task.partition()), List.of(found.samePassCondition())));
-        }
+        // Segments have shrunk, so the search for joins begins again. If this write is lost, another pass is due.
+        swapper.save(swapper.state()
+                .with(new SwapItem.Passes(Optional.empty(), horizonMs, keys.end()))
+                .with(SwapItem.Search.NONE));
         LOG.info(
                 "compacted, topic={} partition={} cleaned={} keys={} segments={} rewritten={} bytesBefore={}"
                         + " bytesAfter={} elapsedMs={}",

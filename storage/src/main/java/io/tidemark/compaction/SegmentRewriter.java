@@ -1,6 +1,5 @@
 package io.tidemark.compaction;
 
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchByteRange;
@@ -26,7 +25,6 @@ final class SegmentRewriter implements AutoCloseable {
     private final List<LogSegment> segments;
     private final long beginOffset;
     private final Supplier<ObjectId> object;
-    private final long layout;
     private Optional<SegmentWriter> writer = Optional.empty();
 
     /** @param object gives the id of the new object; not called if nothing changes */
@@ -35,7 +33,6 @@ final class SegmentRewriter implements AutoCloseable {
             BatchLoader batches,
             PartitionId partition,
             List<LogSegment> segments,
-            long layout,
             Supplier<ObjectId> object) {
         this.objects = objects;
         this.batches = batches;
@@ -43,7 +40,6 @@ final class SegmentRewriter implements AutoCloseable {
         this.segments = segments;
         this.beginOffset = segments.get(0).beginOffset();
         this.object = object;
-        this.layout = layout;
     }
 
     /**
@@ -87,10 +83,7 @@ final class SegmentRewriter implements AutoCloseable {
                 writer = Optional.of(
                         new SegmentWriter(objects, partition, beginOffset, batch.baseOffset(), object.get()));
             }
-            writer.get()
-                    .add(
-                            batch,
-                            layout > ItemFormatVersion.CURRENT ? batch.findMinTimestampMs() : LogSegment.NO_TIMESTAMP);
+            writer.get().add(batch, batch.findMinTimestampMs());
         }
     }
 
@@ -99,7 +92,7 @@ final class SegmentRewriter implements AutoCloseable {
         long newestObjectMs =
                 segments.stream().mapToLong(LogSegment::newestObjectMs).max().orElseThrow();
         if (writer.isPresent()) {
-            return writer.get().commit(lastOffset, newestObjectMs, layout);
+            return writer.get().commit(lastOffset, newestObjectMs);
         }
         // No batch remains, so no object is written. The segment still covers its offsets, so readers find no gap.
         return new LogSegment(beginOffset, lastOffset, object.get(), 0, newestObjectMs, List.of());

@@ -128,8 +128,8 @@ public final class SegmentSwapper {
                 .mapToLong(LogSegment::oldestMs)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        try (SegmentRewriter rewriter = new SegmentRewriter(
-                objects, new BatchLoader(objects), partition, segments, ItemFormatVersion.SWAPS, this::newObjectId)) {
+        try (SegmentRewriter rewriter =
+                new SegmentRewriter(objects, new BatchLoader(objects), partition, segments, this::newObjectId)) {
             return rewriter.copyFrom(fromOffset).with(new LogSegment.Swapped(fromOffset, oldestMs));
         }
     }
@@ -141,12 +141,7 @@ public final class SegmentSwapper {
      */
     public Optional<LogSegment> filter(LogSegment segment, Function<StoredBatch, Optional<StoredBatch>> filter) {
         try (SegmentRewriter rewriter = new SegmentRewriter(
-                objects,
-                new BatchLoader(objects),
-                partition,
-                List.of(segment),
-                ItemFormatVersion.SWAPS,
-                this::newObjectId)) {
+                objects, new BatchLoader(objects), partition, List.of(segment), this::newObjectId)) {
             return rewriter.run(filter).map(result -> result.with(segment.history()));
         }
     }

@@ -1,6 +1,5 @@
 package io.tidemark.compaction;
 
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.ObjectId;
@@ -92,21 +91,14 @@ public final class SegmentWriter implements AutoCloseable {
     /**
      * Completes the object of the segment.
      *
-     * @param layout the layout of the partition's head. It decides the layout of the segment, so that a process that
-     *     can read the head can also read the segment.
      * @return the new segment. Readers can find it only after the caller has stored it as an item.
      */
-    public LogSegment commit(long lastOffset, long newestObjectMs, long layout) {
+    public LogSegment commit(long lastOffset, long newestObjectMs) {
         if (!writer.commitIfAbsent()) {
             throw new IllegalStateException(
                     "an object with the new id " + object + " already exists in partition " + partition);
         }
-        List<Block> stored = layout > ItemFormatVersion.CURRENT
-                ? blocks
-                : blocks.stream()
-                        .map(block -> new Block(block.baseOffset(), block.position(), block.maxTimestampMs()))
-                        .toList();
-        return new LogSegment(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, stored);
+        return new LogSegment(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, blocks);
     }
 
     @Override

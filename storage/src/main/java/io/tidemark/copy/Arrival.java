@@ -2,6 +2,7 @@ package io.tidemark.copy;
 
 import io.tidemark.group.QueueFunction;
 import io.tidemark.layout.QueueFunctionItem;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
@@ -24,6 +25,10 @@ final class Arrival {
     /** Returns the item for the target. */
     static ItemWithKey of(ItemWithKey entry) {
         ItemKey key = entry.key();
+        if (key.equals(StoreLayout.key())) {
+            // The first write of the copy has raised the target.
+            return with(entry, StoreLayout.encode(StoreLayout.NEWEST));
+        }
         return switch (kindOf(key)) {
             case "V" -> {
                 Subscription old = Subscription.decode(key, entry.item());

@@ -7,10 +7,12 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.SchemaItem;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnfinishedCopy.Phase;
 import io.tidemark.layout.UserItem;
+import io.tidemark.migration.LayoutRaisingItemStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
@@ -110,11 +112,12 @@ public final class LogCopy {
     }
 
     LogCopy(Stores from, Stores to, RuntimeEnvironment environment, Listener listener, int maxKeys) {
-        this.to = to;
+        ItemStore table = LayoutRaisingItemStore.of(to.items());
+        this.to = new Stores(to.objects(), table, to.bucket());
         this.sourceBucket = new BucketOwnership(from.objects(), from.items());
         this.source = new LogItems(from.items(), environment);
-        this.mark = new CopyMark(new LogItems(to.items(), environment), to.bucket());
-        this.target = new LogItems(mark.guard(to.items()), environment);
+        this.mark = new CopyMark(new LogItems(table, environment), to.bucket());
+        this.target = new LogItems(mark.guard(table), environment);
         this.targetBucket = mark.guard(SizeRoutingObjectStore.bucketOf(to.objects()));
         this.objects = new ObjectCopier(from.objects(), targetBucket, source, target, listener);
         this.environment = environment;
@@ -288,6 +291,8 @@ public final class LogCopy {
     private void deleteUnlessInSource(List<ItemWithKey> entries) {
         for (List<ItemWithKey> part : LogItems.inRequests(entries)) {
             List<ItemWithKey> stale = new ArrayList<>(part);
+            // A source of layout 2 lacks this item.
+            stale.removeIf(entry -> entry.key().equals(StoreLayout.key()));
             source.getAll(part.stream().map(ItemWithKey::key).toList())
                     .forEach((key, item) -> stale.remove(Arrival.of(new ItemWithKey(key, item))));
             mark.requireUnchanged();

@@ -1,7 +1,6 @@
 package io.tidemark.delivery;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.partition.ParallelTaskRunner;
@@ -30,7 +29,6 @@ public final class SubscriptionCreator {
     static final int MAX_BATCH_SIZE = 10_000;
     static final int MAX_TRIES = 100;
 
-    private static final int LAYOUT_FOR_DECODE = 4;
     private static final int PARALLEL = 32;
     private static final int DEFAULT_BATCH_SIZE = 100;
     private static final int DEFAULT_TRIES = 5;
@@ -39,7 +37,6 @@ public final class SubscriptionCreator {
     private final SubscriptionStore store;
     private final SubscriptionStartOffsetLookup startFinder;
     private final DeadLetterTopics deadLetters;
-    private final StoreLayout layout;
     private final RecordFilter.Compiler filters;
     private final RuntimeEnvironment environment;
 
@@ -48,14 +45,12 @@ public final class SubscriptionCreator {
             SubscriptionStore store,
             SubscriptionStartOffsetLookup startFinder,
             DeadLetterTopics deadLetters,
-            StoreLayout layout,
             RecordFilter.Compiler filters,
             RuntimeEnvironment environment) {
         this.topics = topics;
         this.store = store;
         this.startFinder = startFinder;
         this.deadLetters = deadLetters;
-        this.layout = layout;
         this.filters = filters;
         this.environment = environment;
     }
@@ -97,7 +92,6 @@ public final class SubscriptionCreator {
         Settings settings = settings(request, start);
         return checked(settings)
                 .then(this::checkFilters)
-                .then(this::checkLayout)
                 .then(valid -> existing.isPresent() ? ResultOrError.of(valid) : checkTotal(valid, topic, maxPartitions))
                 .then(valid -> deadLetterTopic(request, name))
                 .then(letters -> complete(
@@ -149,13 +143,6 @@ public final class SubscriptionCreator {
         return settings.filters().isEmpty()
                 ? ResultOrError.of(settings)
                 : filters.compile(settings.filters()).map(valid -> settings);
-    }
-
-    private ResultOrError<Settings> checkLayout(Settings settings) {
-        return settings.decodes() && !layout.reaches(LAYOUT_FOR_DECODE)
-                ? refused("decode needs layout " + LAYOUT_FOR_DECODE + ", because a process of an earlier release would"
-                        + " deliver the stored bytes. Upgrade all processes, then run `tidemark migrate`.")
-                : ResultOrError.of(settings);
     }
 
     /**

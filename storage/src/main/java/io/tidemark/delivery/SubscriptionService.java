@@ -3,7 +3,6 @@ package io.tidemark.delivery;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.concurrent.JoinedTasks;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
@@ -105,14 +104,7 @@ public final class SubscriptionService {
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartOffsetLookup(log.listOffsets());
-        this.creation = new SubscriptionCreator(
-                topics,
-                store,
-                startFinder,
-                deadLetters,
-                new StoreLayout(items, environment.clock()),
-                filters,
-                environment);
+        this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, filters, environment);
         this.delivery = new PartitionDeliveryWorker(
                 store,
                 deadLetters,

@@ -3,7 +3,6 @@ package io.tidemark.layout;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
-import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
@@ -47,14 +46,6 @@ public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> 
 
     public static ItemKey key(PartitionId partition) {
         return new ItemKey(PartitionItemKeys.partitionKey(partition), SORT_KEY);
-    }
-
-    /**
-     * Returns the condition that the stored checkpoint belongs to the same compaction: one that started at the same
-     * offset. The condition keeps a finished compaction from deleting the checkpoint of the next one.
-     */
-    public ItemCondition samePassCondition() {
-        return ItemCondition.equal(CLEANED, ItemValue.of(cleaned));
     }
 
     public Item encode() {

@@ -3,10 +3,6 @@ package io.tidemark.layout;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
-import io.tidemark.store.ItemValue;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Optional;
 
 /**
  * The format version of stored items, also called layout version. Each item has it in the attribute {@code v}. It is
@@ -37,17 +33,6 @@ public final class ItemFormatVersion {
      */
     public static ItemCondition currentCondition() {
         return ItemCondition.atMost(PATH, NEWEST);
-    }
-
-    /** Returns the item with a version that releases without swaps refuse. */
-    public static Item forSwaps(Item item) {
-        Map<String, ItemValue> attributes = new HashMap<>(item.attributes());
-        attributes.put(ATTRIBUTE, ItemValue.of(SWAPS));
-        return new Item(attributes);
-    }
-
-    public static boolean isForSwaps(Item item) {
-        return item.attribute(ATTRIBUTE).equals(Optional.of(ItemValue.of(SWAPS)));
     }
 
     /** Returns the condition that the item does not exist yet. */

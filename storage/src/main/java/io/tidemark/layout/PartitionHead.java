@@ -23,8 +23,7 @@ import java.util.Optional;
  * @param fencing values that an append checks, so that a stale append cannot commit
  * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
  * @param producers the state of each idempotent producer, by producer id
- * @param layout the format version of the head. It is 3 from the partition's first {@link BatchReference.Run} on. New
- *     segments of the partition get this layout.
+ * @param layout the format version of the head. It is 3 from the partition's first {@link BatchReference.Run} on.
  */
 public record PartitionHead(
         Offsets offsets,

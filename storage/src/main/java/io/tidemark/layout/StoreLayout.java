@@ -4,126 +4,90 @@ import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
-import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The layout in which all processes of a store append, like Kafka's {@code metadata.version}. It only rises.
- * Thread-safe.
+ * The newest layout that the items of a store may have, like Kafka's {@code metadata.version}. It only rises, and a release
+ * that does not know it refuses to start.
  *
- * <p>The item has the partition key {@code N} and the sort key {@code layout}. Without the item, processes append in
- * layout 2, so that they can run beside processes that read nothing newer. Readers never need the item.
- *
- * <p>Layout 4 changes no item. It says that no process of an earlier release is left, so topics may have newer configs.
- * Layout 5 says the same of releases without swaps; see {@link SwapItem}.
+ * <p>The item has the partition key {@code N} and the sort key {@code layout}. A store without it has layout 2 or 1, or is new.
  */
 public final class StoreLayout {
-    /** The newest layout of a store that this release knows. */
+    /** The only layout that this release writes. It reads the items of the layouts from 2 on. */
     public static final long NEWEST = 5;
-
-    private static final long FIRST_WITH_RUNS = 3;
-
-    /** A process notices after at most this time that the layout was raised. */
-    public static final Duration MAX_AGE = Duration.ofMinutes(1);
 
     private static final ItemKey KEY = new ItemKey("N", "layout");
     private static final AttributePath LAYOUT = AttributePath.of("layout");
 
-    private final ItemStore items;
-    private final Clock clock;
-    private final AtomicLong highestSeen = new AtomicLong();
-    private volatile Instant nextRead = Instant.MIN;
+    private static final Logger LOG = LoggerFactory.getLogger(StoreLayout.class);
 
-    public StoreLayout(ItemStore items, Clock clock) {
-        this.items = items;
-        this.clock = clock;
-    }
+    private StoreLayout() {}
 
     /**
-     * Returns whether appends use {@link BatchReference.Run}s. Reads the item at most once per {@link #MAX_AGE}, and
-     * never again after it has named layout 3 or higher. Throws like {@link #read}.
-     */
-    public boolean allowsRuns() {
-        return allows(FIRST_WITH_RUNS);
-    }
-
-    /** Works like {@link #allowsRuns} for layout 5. */
-    public boolean allowsSwaps() {
-        return allows(ItemFormatVersion.SWAPS);
-    }
-
-    private boolean allows(long layout) {
-        if (highestSeen.get() < layout && !clock.instant().isBefore(nextRead)) {
-            read();
-        }
-        return highestSeen.get() >= layout;
-    }
-
-    /**
-     * Returns the layout that the store names now.
+     * Returns the layout that the store names.
      *
      * @throws UnreadableItemException if that layout is newer than this release, or if the item is damaged
      * @throws io.tidemark.store.StoreUnavailableException if the store does not answer
      */
-    public long read() {
-        Instant now = clock.instant();
-        long layout = items.get(KEY).map(StoreLayout::decode).orElse(ItemFormatVersion.CURRENT);
-        highestSeen.accumulateAndGet(layout, Math::max);
-        nextRead = now.plus(MAX_AGE);
-        return layout;
+    public static long read(ItemStore items) {
+        return items.get(KEY).map(StoreLayout::decode).orElse(ItemFormatVersion.CURRENT);
     }
 
     /**
-     * Raises the layout to the newest one. Call this only if every process of the store can read that layout. It is
-     * safe to repeat the call. Throws like {@link #read}.
-     *
-     * @return false if the store already had the newest layout
+     * Gives a store without items of layout 1 the newest layout. Several processes can do that at once, and each write can be
+     * repeated, however late. The layout comes last, so whoever finds the newest one has nothing to do. Throws like {@link #read}.
      */
-    public boolean raise() {
-        boolean raised = putIf(ItemFormatVersion.absentCondition())
-                || (read() < NEWEST && putIf(ItemCondition.atMost(LAYOUT, NEWEST - 1)));
-        highestSeen.set(NEWEST);
-        return raised;
-    }
-
-    /**
-     * Gives a store without topics the newest layout, unless it already names one. Such a store has no records that an
-     * older process could need. Call this before creating a topic.
-     *
-     * @return false if the store takes no topic, because it has an {@link UnfinishedCopy}
-     */
-    public boolean startIfNoTopicExists() {
-        List<ItemQueryResult.ItemWithKey> first =
-                items.query(UnfinishedCopy.orFirstTopic()).entries();
-        if (first.isEmpty()) {
-            putIf(ItemFormatVersion.absentCondition());
+    public static void raise(ItemStore items) {
+        Optional<Long> named = items.get(KEY).map(StoreLayout::decode);
+        if (named.equals(Optional.of(NEWEST))) {
+            return;
         }
-        return first.isEmpty() || !first.get(0).key().equals(UnfinishedCopy.KEY);
+        if (named.isPresent() || hasTopics(items)) {
+            LOG.info(
+                    "raising the layout of the stored data, which releases before 0.8.0 then refuse, layout={}",
+                    NEWEST);
+            restartSweep(items);
+        }
+        putUnlessRaised(items, KEY, encode(NEWEST), LAYOUT, named.isPresent());
+    }
+
+    /** Returns whether the store has a topic, of any layout. */
+    public static boolean hasTopics(ItemStore items) {
+        return ItemIterator.first(items, TopicItem.range(Optional.empty(), 1)).isPresent();
     }
 
     /**
-     * Returns whether the store has at least this layout, or gets it with its first topic. Throws like {@link #read}.
+     * Gives the sweep a cursor that releases without swaps refuse, because they would delete the object of a swap. The sweep
+     * begins again, and queues the partitions that have segments to join.
      */
-    public boolean reaches(long layout) {
-        return items.get(KEY)
-                .map(item -> decode(item) >= layout)
-                .orElseGet(() -> layout <= ItemFormatVersion.CURRENT || hasNoTopic());
+    private static void restartSweep(ItemStore items) {
+        Optional<SweepItem> last;
+        try {
+            last = SweepItem.read(items);
+        } catch (UnreadableItemException e) {
+            last = Optional.empty();
+        }
+        Instant begun = last.map(item -> item.cursor().begunAt()).orElse(Instant.EPOCH);
+        SweepItem next = new SweepItem(OrphanSweepCursor.begin(begun), last.flatMap(SweepItem::notedMs));
+        putUnlessRaised(items, OrphanSweepCursor.key(), next.encode(), ItemFormatVersion.PATH, last.isPresent());
     }
 
-    private boolean hasNoTopic() {
-        return items.query(TopicItem.range(Optional.empty(), 1)).entries().isEmpty();
-    }
-
-    private boolean putIf(ItemCondition condition) {
-        return items.put(KEY, encode(NEWEST), List.of(condition)) instanceof ConditionalWriteResult.Applied<Item>;
+    /** A store cannot join two conditions with "or", so an item that has appeared since it was read needs a second request. */
+    private static void putUnlessRaised(
+            ItemStore items, ItemKey key, Item item, AttributePath layout, boolean wasFound) {
+        if (wasFound
+                || items.put(key, item, List.of(ItemCondition.absent(layout)))
+                        instanceof ConditionalWriteResult.ConditionFailed) {
+            items.put(key, item, List.of(ItemCondition.atMost(layout, NEWEST - 1)));
+        }
     }
 
     public static ItemKey key() {

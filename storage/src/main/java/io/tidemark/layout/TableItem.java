@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Stores a {@link StoredTable}. The item has the partition key {@code L}, and the table's name as sort key. */
 public final class TableItem {
-    private static final String PARTITION_KEY = "L";
+    public static final String PARTITION_KEY = "L";
     private static final String TOPIC = "topic";
     private static final AttributePath TOPIC_ID = AttributePath.of("id");
     private static final AttributePath CREATED = AttributePath.of("created");

@@ -5,7 +5,6 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
-import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.Topic;
@@ -51,11 +50,6 @@ public record UnfinishedCopy(String bucket, long fingerprint, Phase phase, long 
 
     public static boolean isIn(ItemStore items) {
         return items.get(KEY).isPresent();
-    }
-
-    /** Selects this item, or else the first topic. */
-    static ItemRangeQuery orFirstTopic() {
-        return ItemRangeQuery.ascending(KEY.partitionKey(), KEY.sortKey(), "~", 1);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.tidemark.maintenance;
 import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogIterator;
@@ -26,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Maintenance step that joins small segments, and trims deleted records off the first one. It needs layout 5. One
+ * Maintenance step that joins small segments, and trims deleted records off the first one. One
  * instance for each run. Thread-safe.
  */
 final class JoinSegmentsStep implements MaintenanceStep {
@@ -45,7 +44,6 @@ final class JoinSegmentsStep implements MaintenanceStep {
     private final ItemStore items;
     private final ObjectStore objects;
     private final RuntimeEnvironment environment;
-    private final StoreLayout layout;
     private final int maxSearches;
     private final Map<PartitionId, Work> unfinished = new ConcurrentHashMap<>();
 
@@ -54,7 +52,6 @@ final class JoinSegmentsStep implements MaintenanceStep {
         this.items = items;
         this.objects = objects;
         this.environment = environment;
-        this.layout = new StoreLayout(items, environment.clock());
         this.maxSearches = isRequested ? Integer.MAX_VALUE : SEARCHES_PER_VISIT;
     }
 
@@ -65,7 +62,7 @@ final class JoinSegmentsStep implements MaintenanceStep {
 
     @Override
     public MaintenanceStepResult run(MaintenanceStepInput job) {
-        if (job.head().offsets().merged() == 0 || !layout.allowsSwaps()) {
+        if (job.head().offsets().merged() == 0) {
             return MaintenanceStepResult.idle();
         }
         Work work = Optional.ofNullable(unfinished.remove(job.partition()))

@@ -31,23 +31,15 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
     }
 
     /**
-     * Stores the item of the segment in layout 5. If another merge has stored a segment at this offset, returns that one.
+     * Stores the item of the segment. If another merge has stored a segment at this offset, returns that one.
      *
      * <p>A join frees the keys of segments, so a late write could bring back records that compaction has removed. So
      * only a reservation takes a free key. The segment replaces it if the head, read afterwards, still waits for this merge.
      */
     public Optional<LogSegment> storeAfterReservation(LogSegment written, RandomGenerator random) {
         ObjectId id = ObjectId.create(Instant.ofEpochMilli(written.object().timeMs()), random);
-        return store(LogSegment.reservation(written.beginOffset(), id), written);
-    }
-
-    /** Works like {@link #storeAfterReservation} in an earlier layout. */
-    Optional<LogSegment> storeDirectly(LogSegment written) {
-        return store(written, written);
-    }
-
-    private Optional<LogSegment> store(LogSegment first, LogSegment written) {
-        LogSegment stored = put(first, ItemFormatVersion.absentCondition()).orElseThrow();
+        LogSegment stored = put(LogSegment.reservation(written.beginOffset(), id), ItemFormatVersion.absentCondition())
+                .orElseThrow();
         if (!stored.isReservation()) {
             return Optional.of(stored);
         }

@@ -5,7 +5,6 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Span;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -37,7 +36,6 @@ final class MergePagesStep {
     private final MergeLimits limits;
     private final Lanes lanes;
     private final Lanes deleting;
-    private final StoreLayout layout;
 
     /** @param maxAge pages of this age are merged even if they are too small to fill a segment */
     MergePagesStep(
@@ -47,7 +45,6 @@ final class MergePagesStep {
         this.environment = environment;
         this.maxAge = maxAge;
         this.limits = limits;
-        this.layout = new StoreLayout(items, environment.clock());
         this.lanes = new Lanes(environment.executor(), limits.parallel());
         this.deleting = objects.isLocal() ? Lanes.ONE : new Lanes(environment.executor(), DELETES_AT_ONCE);
     }
@@ -166,7 +163,8 @@ final class MergePagesStep {
             end(
                     plan.job(),
                     draft.complete()
-                            .map(written -> store(plan.job(), written)
+                            .map(written -> new MergeCommit(items, plan.job().partition())
+                                    .storeAfterReservation(written, environment.random())
                                     .map(segment -> commit(plan, segment, draft.spansOf(segment)))
                                     .orElse(OVERTAKEN))
                             .orElse(MaintenanceStepResult.Unfinished.INSTANCE));
@@ -187,14 +185,6 @@ final class MergePagesStep {
 
     private boolean isOver(MaintenanceStepInput job) {
         return !environment.clock().instant().isBefore(job.end());
-    }
-
-    /** Stores the item of the segment. If another merge has stored a segment at this offset, returns that one. */
-    private Optional<LogSegment> store(MaintenanceStepInput job, LogSegment written) {
-        MergeCommit writes = new MergeCommit(items, job.partition());
-        return layout.allowsSwaps()
-                ? writes.storeAfterReservation(written, environment.random())
-                : writes.storeDirectly(written);
     }
 
     private MaintenanceStepResult commit(MergePlan plan, LogSegment segment, Optional<List<Span>> spans) {

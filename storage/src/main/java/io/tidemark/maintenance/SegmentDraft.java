@@ -113,8 +113,7 @@ final class SegmentDraft implements AutoCloseable {
                 .mapToLong(BatchReferencePage::newestObjectMs)
                 .max()
                 .orElseThrow();
-        return Optional.of(
-                writer().commit(lastOffset, newestObjectMs, plan.job().head().layout()));
+        return Optional.of(writer().commit(lastOffset, newestObjectMs));
     }
 
     /** Returns the spans of a stored segment. Returns empty if another merge has written its object. */

@@ -1,15 +1,11 @@
 package io.tidemark.migration;
 
-import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.StoreLayout;
-import io.tidemark.layout.SweepItem;
-import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParallelTaskRunner;
-import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -42,6 +38,10 @@ import java.util.function.Supplier;
  */
 public final class Migration {
     public static final long NEWEST_LAYOUT = StoreLayout.NEWEST;
+
+    /** Tells the user what data of layout 1 needs. */
+    public static final String NEEDED = "the data has layout 1 of an earlier release. To convert it, stop all processes"
+            + " of that release and run `tidemark migrate`; see docs/upgrading.md";
 
     /** Half of what DynamoDB allows for one partition key, and an eighth of what it allows for a new table. */
     static final int WRITE_UNITS_PER_SECOND = 500;
@@ -88,17 +88,8 @@ public final class Migration {
     }
 
     public Migration(ItemStore items, RuntimeEnvironment environment) {
-        this.items = items;
+        this.items = LayoutRaisingItemStore.below(items);
         this.environment = environment;
-    }
-
-    /**
-     * Reads only the item that names the layout.
-     *
-     * @throws UnreadableItemException if the layout is newer than this release
-     */
-    public void refuseNewerLayout() {
-        new StoreLayout(items, environment.clock()).read();
     }
 
     /**
@@ -107,26 +98,29 @@ public final class Migration {
      * @throws UnreadableItemException if the layout is newer than this release
      */
     public long layout() {
-        long named = new StoreLayout(items, environment.clock()).read();
+        long named = StoreLayout.read(items);
+        return hasLayout1(items) ? 1 : named;
+    }
+
+    static boolean hasLayout1(ItemStore items) {
         for (String partitionKey : List.of(TOPICS, GLOBALS, Layout1Items.TRANSACTIONS)) {
             for (ItemIterator all = new ItemIterator(items, ItemRangeQuery.allOf(partitionKey, 1_000));
                     all.hasNext(); ) {
                 if (Layout1Items.hasLayout1(all.next().item())) {
-                    return 1;
+                    return true;
                 }
             }
         }
-        return named;
+        return false;
     }
 
     /** Returns whether the store has a topic, of any layout. */
     public boolean hasTopics() {
-        return retry(() -> ItemIterator.first(items, TopicItem.range(Optional.empty(), 1)))
-                .isPresent();
+        return retry(() -> StoreLayout.hasTopics(items));
     }
 
     /**
-     * Converts all items of layout 1, and then lets all processes write the newest layout.
+     * Converts all items of layout 1, and then raises the layout.
      *
      * @throws UnreadableItemException if the layout is newer than this release; nothing was written
      * @throws StoreUnavailableException if the store still fails after several tries
@@ -138,26 +132,12 @@ public final class Migration {
             run.convertAll();
         }
         if (mode != Mode.DRY_RUN && from < NEWEST_LAYOUT) {
-            retry(this::restartSweep);
-            retry(new StoreLayout(items, environment.clock())::raise);
+            retry(() -> {
+                StoreLayout.raise(items);
+                return true;
+            });
         }
         return new Result(from, run.converted, run.damaged);
-    }
-
-    /**
-     * Gives the sweep a cursor that earlier releases refuse, because they would delete the object of a swap. The sweep begins
-     * again, and queues the partitions that have segments to join.
-     */
-    private ConditionalWriteResult<Item> restartSweep() {
-        Optional<SweepItem> last;
-        try {
-            last = SweepItem.read(items);
-        } catch (UnreadableItemException e) {
-            last = Optional.empty();
-        }
-        Instant begun = last.map(item -> item.cursor().begunAt()).orElse(Instant.EPOCH);
-        SweepItem next = new SweepItem(OrphanSweepCursor.begin(begun), last.flatMap(SweepItem::notedMs), true);
-        return items.put(OrphanSweepCursor.key(), next.encode(), List.of());
     }
 
     private <T> T retry(Supplier<T> call) {

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
@@ -125,7 +126,7 @@ final class BatchAppendPipeline {
 
     <T> T besideLayout(Supplier<T> read) {
         List<T> result = new ArrayList<>(1);
-        firstWrite.run(FirstWrite.Stage.TOPIC, () -> result.add(read.get()), objects::readLayout);
+        firstWrite.run(FirstWrite.Stage.TOPIC, () -> result.add(read.get()), () -> StoreLayout.read(heads.items()));
         return result.get(0);
     }
 

@@ -1,8 +1,6 @@
 package io.tidemark.produce;
 
 import io.tidemark.layout.ObjectId;
-import io.tidemark.layout.StoreLayout;
-import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
@@ -22,25 +20,16 @@ final class BatchObjectWriter {
 
     private final ObjectStore objects;
     private final PartitionHeadStore heads;
-    private final StoreLayout layout;
     private final RuntimeEnvironment environment;
 
     BatchObjectWriter(ObjectStore objects, PartitionHeadStore heads, RuntimeEnvironment environment) {
         this.objects = objects;
         this.heads = heads;
-        this.layout = new StoreLayout(heads.items(), environment.clock());
         this.environment = environment;
     }
 
     /** Writes the batches to one object, and sets the storage location of each batch. Returns the error, if any. */
     Optional<KafkaErrorDetails> store(List<PendingBatch> batches) {
-        boolean asRuns;
-        try {
-            asRuns = allowsRuns();
-        } catch (UnreadableItemException e) {
-            LOG.error("the layout of the store is unknown, so nothing is appended", e);
-            return notStored(String.valueOf(e.getMessage()));
-        }
         Bytes content = Bytes.concat(
                 batches.stream().map(batch -> batch.content().bytes()).toList());
         ObjectId object = newId().forSize(content.size());
@@ -48,26 +37,11 @@ final class BatchObjectWriter {
         if (failure.isEmpty()) {
             int position = 0;
             for (PendingBatch batch : batches) {
-                batch.storedIn(object, position, asRuns);
+                batch.storedIn(object, position);
                 position += batch.sizeBytes();
             }
         }
         return failure;
-    }
-
-    /** Reads the layout now, so that {@link #store} need not wait for it. */
-    void readLayout() {
-        layout.allowsRuns();
-    }
-
-    private boolean allowsRuns() {
-        try {
-            return layout.allowsRuns();
-        } catch (StoreUnavailableException e) {
-            // Every process reads references of layout 2, so they are right whatever the item says.
-            LOG.debug("cannot read the layout of the store, reason={}", e.toString());
-            return false;
-        }
     }
 
     /**

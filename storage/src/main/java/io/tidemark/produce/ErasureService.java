@@ -5,7 +5,6 @@ import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
@@ -61,11 +60,6 @@ public record ErasureService(
 
     private ResultOrError<Long> erase(
             ResolvedPartition found, TopicPartition partition, Bytes key, RequestDeadline deadline) {
-        if (!new StoreLayout(heads.items(), environment.clock()).allowsSwaps()) {
-            return ResultOrError.failure(
-                    KafkaError.POLICY_VIOLATION,
-                    "To erase a history, the data needs layout 5. Run `tidemark migrate` first; see docs/upgrading.md.");
-        }
         if (ErasureOrders.read(heads.items(), found.id()).orders().size() >= ErasureOrders.MAX_ORDERS) {
             return full();
         }

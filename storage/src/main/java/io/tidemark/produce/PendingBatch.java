@@ -200,18 +200,8 @@ final class PendingBatch {
         return reference;
     }
 
-    /** @param asRun whether the store has layout 3, in which neighbouring batches share a reference */
-    void storedIn(ObjectId object, int position, boolean asRun) {
-        reference = Optional.of(
-                asRun
-                        ? BatchReference.Run.of(object, position, content)
-                        : new BatchReference.SingleBatch(
-                                object,
-                                content.transactional(),
-                                position,
-                                sizeBytes(),
-                                content.recordCount() - 1,
-                                content.maxTimestampMs()));
+    void storedIn(ObjectId object, int position) {
+        reference = Optional.of(BatchReference.Run.of(object, position, content));
     }
 
     /**

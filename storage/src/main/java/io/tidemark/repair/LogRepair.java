@@ -1,13 +1,12 @@
 package io.tidemark.repair;
 
 import io.tidemark.layout.BucketMark;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore;
+import io.tidemark.migration.LayoutRaisingItemStore;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -78,7 +77,7 @@ public final class LogRepair {
     /** @param oldTable the table that {@code table} was restored from. It is only read. */
     public LogRepair(
             ObjectStore bucket, ItemStore table, Optional<ItemStore> oldTable, RuntimeEnvironment environment) {
-        this.stores = Stores.of(bucket, table, environment);
+        this.stores = Stores.of(bucket, LayoutRaisingItemStore.of(table), environment);
         this.old = oldTable.map(items -> Stores.of(bucket, items, environment));
     }
 
@@ -169,10 +168,6 @@ public final class LogRepair {
         ItemStore items = stores.items();
         if (UnfinishedCopy.isIn(items)) {
             throw new RepairException(UnfinishedCopy.MESSAGE);
-        }
-        if (!new StoreLayout(items, stores.environment().clock()).reaches(ItemFormatVersion.SWAPS)) {
-            throw new RepairException(
-                    "the data needs layout 5. Run `tidemark migrate` on it first, unless a release before 0.8.0 must open it; see docs/upgrading.md.");
         }
         if (items.tableName().isPresent()) {
             BucketOwnership ownership = new BucketOwnership(stores.objects(), items);

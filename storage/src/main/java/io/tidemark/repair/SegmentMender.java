@@ -2,7 +2,6 @@ package io.tidemark.repair;
 
 import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.compaction.SegmentWriter;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -64,7 +63,7 @@ final class SegmentMender implements AutoCloseable {
         long oldestMs = parts.get(0) instanceof LogSegment segment
                 ? segment.swapped().map(LogSegment.Swapped::oldestMs).orElse(Long.MAX_VALUE)
                 : Long.MAX_VALUE;
-        return writer.map(open -> open.commit(last, newestMs, ItemFormatVersion.SWAPS))
+        return writer.map(open -> open.commit(last, newestMs))
                 .orElseGet(() -> new LogSegment(beginOffset, last, object, 0, newestMs, List.of()))
                 .with(new LogSegment.Swapped(from, oldestMs));
     }

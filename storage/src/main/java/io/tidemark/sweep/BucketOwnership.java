@@ -7,7 +7,6 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanSweepCursor;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SweepItem;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.layout.TopicItem;
@@ -96,10 +95,7 @@ public final class BucketOwnership {
         String id = newId(environment.random());
         Instant now = items.now(environment.clock());
         items.put(TableIdItem.KEY, TableIdItem.encode(id, now), List.of());
-        SweepItem sweep = new SweepItem(
-                OrphanSweepCursor.begin(now),
-                Optional.of(0L),
-                new StoreLayout(items, environment.clock()).allowsSwaps());
+        SweepItem sweep = new SweepItem(OrphanSweepCursor.begin(now), Optional.of(0L));
         items.put(OrphanSweepCursor.key(), sweep.encode(), List.of());
         putMark(highestNumber() + 1, id);
         // Another process may have taken that number.

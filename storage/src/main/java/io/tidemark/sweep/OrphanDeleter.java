@@ -50,8 +50,8 @@ final class OrphanDeleter {
         }
 
         /**
-         * Returns the age from which the sweep stops the commit of a segment. Before layout 5 it cannot, so a late merge needs a
-         * further day. A note gives it that day.
+         * Returns the age from which the sweep stops the commit of a segment. It cannot stop a merge that began before
+         * layout 5, which needs a further day. A note gives it that day.
          */
         Duration segmentCommitTime() {
             return window.isPresent() ? commitTime() : segmentAge;

@@ -5,7 +5,6 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanNotesItem;
 import io.tidemark.layout.OrphanSweepCursor;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SweepClaim;
 import io.tidemark.layout.SweepItem;
 import io.tidemark.layout.UnfinishedCopy;
@@ -66,7 +65,6 @@ public final class OrphanObjectSweep {
     private final ObjectStore objects;
     private final ItemStore items;
     private final RuntimeEnvironment environment;
-    private final StoreLayout layout;
     private final ReferencedObjectFinder finder;
     private final OrphanDeleter.Rules rules;
     private final boolean isOnlyProcess;
@@ -86,8 +84,7 @@ public final class OrphanObjectSweep {
         this.objects = objects;
         this.items = items;
         this.environment = environment;
-        this.layout = new StoreLayout(items, environment.clock());
-        this.finder = new ReferencedObjectFinder(objects, items, environment.executor(), layout);
+        this.finder = new ReferencedObjectFinder(objects, items, environment.executor());
         this.rules = new OrphanDeleter.Rules(
                 grace,
                 grace.plus(SEGMENT_GRACE),
@@ -100,8 +97,7 @@ public final class OrphanObjectSweep {
         this.objects = objects;
         this.items = items;
         this.environment = environment;
-        this.layout = new StoreLayout(items, environment.clock());
-        this.finder = new ReferencedObjectFinder(objects, items, environment.executor(), layout);
+        this.finder = new ReferencedObjectFinder(objects, items, environment.executor());
         this.rules = new OrphanDeleter.Rules(GRACE_OF_ONLY_PROCESS, GRACE_OF_ONLY_PROCESS, Optional.empty());
         this.isOnlyProcess = true;
         this.maxIds = ReferencedObjectIds.MAX_IDS;
@@ -173,7 +169,6 @@ public final class OrphanObjectSweep {
         private final Instant now;
         private final long objectCutoffMs;
         private final BooleanSupplier isOver;
-        private final boolean isStoredForSwaps;
         private Optional<OrphanSweepCursor> stored;
 
         /** The next sweep begins a day after this time, so that it finds all notes due; see {@link SweepItem#notedMs}. */
@@ -191,7 +186,6 @@ public final class OrphanObjectSweep {
             Optional<SweepItem> item = SweepItem.read(items);
             this.stored = item.map(SweepItem::cursor);
             this.notedMs = item.flatMap(SweepItem::notedMs).orElse(0L);
-            this.isStoredForSwaps = item.filter(SweepItem::isForSwaps).isPresent();
             this.isOver = isOver;
         }
 
@@ -356,7 +350,7 @@ public final class OrphanObjectSweep {
         private boolean save(OrphanSweepCursor cursor) {
             List<ItemCondition> asRead = stored.map(OrphanSweepCursor::unchangedConditions)
                     .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
-            Item item = new SweepItem(cursor, Optional.of(notedMs), isStoredForSwaps || layout.allowsSwaps()).encode();
+            Item item = new SweepItem(cursor, Optional.of(notedMs)).encode();
             if (items.put(OrphanSweepCursor.key(), item, asRead) instanceof ConditionalWriteResult.ConditionFailed) {
                 return false;
             }

@@ -7,7 +7,6 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnreadableItemException;
@@ -53,11 +52,9 @@ final class ReferencedObjectFinder {
     private final ItemStore items;
     private final PartitionHeadStore heads;
     private final Executor executor;
-    private final StoreLayout layout;
 
-    ReferencedObjectFinder(ObjectStore objects, ItemStore items, Executor executor, StoreLayout layout) {
+    ReferencedObjectFinder(ObjectStore objects, ItemStore items, Executor executor) {
         this.objects = objects;
-        this.layout = layout;
         this.items = items;
         this.heads = new PartitionHeadStore(items);
         this.executor = executor;
@@ -148,7 +145,6 @@ final class ReferencedObjectFinder {
         boolean hasObsoleteSegments =
                 first.filter(segment -> segment.lastOffset() < low).isPresent();
         boolean needsSwaps = head.get().offsets().merged() > 0
-                && layout.allowsSwaps()
                 && (first.filter(segment -> segment.hasRecordsBelow(low)).isPresent()
                         || hasSwapWork(unchecked, head.get(), objectCutoffMs));
         boolean needsKeys = topic.config().hasKeyIndex()

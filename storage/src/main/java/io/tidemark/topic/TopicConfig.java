@@ -184,11 +184,6 @@ public final class TopicConfig {
         return TopicConfigKeys.find(name).map(this::describe);
     }
 
-    /** Returns the layout that a store needs before a topic may have this config. Returns 1 for an unknown name. */
-    public static int layoutNeededFor(String name) {
-        return TopicConfigKeys.find(name).map(TopicConfigKey::layout).orElse(1);
-    }
-
     public boolean isCommitImmediate() {
         return Boolean.parseBoolean(value(TopicConfigKeys.COMMIT_IMMEDIATE));
     }

@@ -6,11 +6,10 @@ import java.util.Optional;
  * The definition of a topic config. Both ports and {@code apply} derive from it, and tests compare the manual with it.
  *
  * @param defaultValue the default value, written as Kafka's DescribeConfigs returns it
- * @param layout the lowest layout of a store in which every process knows the config
  * @param description present only for a config that Kafka does not have. The others have Kafka's text.
  */
 public record TopicConfigKey(
-        String name, ConfigType type, String defaultValue, Effect effect, int layout, Optional<String> description) {
+        String name, ConfigType type, String defaultValue, Effect effect, Optional<String> description) {
 
     /** What a config does. */
     public enum Effect {

@@ -82,43 +82,39 @@ public final class TopicConfigKeys {
         ignored("segment.index.bytes", WholeNumber.int32(4), "10485760");
         ignored("segment.jitter.ms", WholeNumber.int64(0), "0");
         ignored("unclean.leader.election.enable", new Flag(), "false");
-        // Releases before layout 4 cannot read a topic with a config that they do not know.
         WholeNumber bytes = new WholeNumber(1, 2_147_483_639);
-        define("max.decompressed.message.bytes", bytes, "2147483639", Effect.NONE, 4, Optional.empty());
+        ignored("max.decompressed.message.bytes", bytes, "2147483639");
     }
 
     static final TopicConfigKey COMMIT_IMMEDIATE = ownFlag(
-            TopicConfig.COMMIT_IMMEDIATE, 4, "The topic's records and commits never wait for the commit interval.");
+            TopicConfig.COMMIT_IMMEDIATE, "The topic's records and commits never wait for the commit interval.");
     static final TopicConfigKey DELETE_PROTECTION =
-            ownFlag(TopicConfig.DELETE_PROTECTION, 4, "The topic cannot be deleted.");
+            ownFlag(TopicConfig.DELETE_PROTECTION, "The topic cannot be deleted.");
     static final TopicConfigKey KEY_INDEX =
-            ownFlag(TopicConfig.KEY_INDEX, 4, "Keeps an index, so that a read by key needs no scan.");
+            ownFlag(TopicConfig.KEY_INDEX, "Keeps an index, so that a read by key needs no scan.");
     static final TopicConfigKey SCHEMA_VALIDATE =
-            ownFlag(TopicConfig.SCHEMA_VALIDATE, 4, "Each value must fit a live version of the subject TOPIC-value.");
+            ownFlag(TopicConfig.SCHEMA_VALIDATE, "Each value must fit a live version of the subject TOPIC-value.");
     static final TopicConfigKey TABLE_ENABLE =
-            ownFlag(TopicConfig.TABLE_ENABLE, 3, "Copies the committed records into an Iceberg table.");
+            ownFlag(TopicConfig.TABLE_ENABLE, "Copies the committed records into an Iceberg table.");
     static final TopicConfigKey TABLE_SCHEMA =
-            ownFlag(TopicConfig.TABLE_SCHEMA, 4, "Adds columns from the schemas of keys and values to the table.");
+            ownFlag(TopicConfig.TABLE_SCHEMA, "Adds columns from the schemas of keys and values to the table.");
     static final TopicConfigKey TABLE_COLUMNS = define(
             TopicConfig.TABLE_COLUMNS,
             new Columns(),
             "",
             Effect.OTHER,
-            3,
             Optional.of("The table's typed columns, such as id long, city string /to/city."));
     static final TopicConfigKey TABLE_MAX_HOLD_MS = define(
             TopicConfig.TABLE_MAX_HOLD_MS,
             WholeNumber.int64(-1),
             "604800000",
             Effect.LOWERING_DELETES_DATA,
-            4,
             Optional.of("How long retention and compaction wait for the table. 0 never waits, and -1 means no limit."));
     static final TopicConfigKey TABLE_RETENTION_MS = define(
             TopicConfig.TABLE_RETENTION_MS,
             WholeNumber.int64(-1),
             "-1",
             Effect.LOWERING_DELETES_DATA,
-            4,
             Optional.of("The table's rows expire at this age. -1 keeps them."));
 
     private TopicConfigKeys() {}
@@ -142,24 +138,24 @@ public final class TopicConfigKeys {
     }
 
     private static TopicConfigKey active(String name, ConfigType type, String defaultValue) {
-        return define(name, type, defaultValue, Effect.OTHER, 1, Optional.empty());
+        return define(name, type, defaultValue, Effect.OTHER, Optional.empty());
     }
 
     private static TopicConfigKey retention(String name, WholeNumber type, String defaultValue) {
-        return define(name, type, defaultValue, Effect.LOWERING_DELETES_DATA, 1, Optional.empty());
+        return define(name, type, defaultValue, Effect.LOWERING_DELETES_DATA, Optional.empty());
     }
 
     private static TopicConfigKey ignored(String name, ConfigType type, String defaultValue) {
-        return define(name, type, defaultValue, Effect.NONE, 1, Optional.empty());
+        return define(name, type, defaultValue, Effect.NONE, Optional.empty());
     }
 
-    private static TopicConfigKey ownFlag(String name, int layout, String description) {
-        return define(name, new Flag(), "false", Effect.OTHER, layout, Optional.of(description));
+    private static TopicConfigKey ownFlag(String name, String description) {
+        return define(name, new Flag(), "false", Effect.OTHER, Optional.of(description));
     }
 
     private static TopicConfigKey define(
-            String name, ConfigType type, String defaultValue, Effect effect, int layout, Optional<String> text) {
-        TopicConfigKey key = new TopicConfigKey(name, type, defaultValue, effect, layout, text);
+            String name, ConfigType type, String defaultValue, Effect effect, Optional<String> text) {
+        TopicConfigKey key = new TopicConfigKey(name, type, defaultValue, effect, text);
         BY_NAME.put(name, key);
         return key;
     }

@@ -46,9 +46,10 @@ final class GroupStoreTest {
     @Test
     void ownChangeIsSeenAtOnceWithoutARead() {
         groups.change(ID, set(LIMIT, "3"));
+        int forTheChange = calls.count();
 
         assertThat(groups.recent(ID).config().deliveryCountLimit()).isEqualTo(3);
-        assertThat(calls.count()).isEqualTo(2);
+        assertThat(calls.count()).isEqualTo(forTheChange);
     }
 
     @Test

@@ -35,11 +35,11 @@ final class TopicCrashTest {
      *   <li>One write for each partition.
      *   <li>One read and one write of the topic.
      *   <li>Two calls that ask the store for the current time.
-     *   <li>Two calls that find no other topic, and name the layout of the store.
+     *   <li>One read that finds no unfinished copy.
      *   <li>Two calls that schedule and cancel a task, which would clean up after a crash.
      * </ul>
      */
-    private static final int CREATE_CALLS = 8 + PARTITIONS;
+    private static final int CREATE_CALLS = 7 + PARTITIONS;
 
     /**
      * Number of store calls to delete a topic. The steps are:

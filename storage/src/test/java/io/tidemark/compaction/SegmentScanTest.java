@@ -2,7 +2,6 @@ package io.tidemark.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchByteRange;
@@ -66,7 +65,6 @@ final class SegmentScanTest {
                 loader,
                 partition,
                 List.of(segment),
-                ItemFormatVersion.SWAPS,
                 () -> ObjectId.create(env.now(), env.environment().random()))) {
             result = rewriter.run(batch -> Optional.of(batch).filter(kept -> !removed.contains(kept.baseOffset())))
                     .orElseThrow();

@@ -14,7 +14,6 @@ import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
@@ -94,6 +93,16 @@ final class LogCopyTest {
         for (int i = 0; i < 17; i++) {
             source.append(topic, 1, i % 4 == 0 ? LARGE : new long[] {i});
         }
+    }
+
+    private void giveOutProducerIds() {
+        source.items().put(ProducerIdBlock.key(), new ProducerIdBlock(5_000).encode(), List.of());
+    }
+
+    /** Gives the source an item that a copy writes before all others but the purge entries, and selects that write. */
+    private Predicate<StoreCall> firstItemOfTheLog() {
+        giveOutProducerIds();
+        return write(ProducerIdBlock.key());
     }
 
     private ItemStore table(StoreInterceptor calls) {
@@ -267,7 +276,7 @@ final class LogCopyTest {
     @Test
     void requestsOfASecondRunThatLandAgainAfterItsEndChangeNothing() {
         fill();
-        stopAt(write(StoreLayout.key()));
+        stopAt(firstItemOfTheLog());
         source.append(topic, 0, 5);
         List<Runnable> late = new ArrayList<>();
         copy(new StoreInterceptor() {
@@ -357,7 +366,7 @@ final class LogCopyTest {
     @Test
     void runThatIsTakenOverBetweenTwoPagesWritesNoFurtherPage() {
         source.items().put(REVOKED, REVOKED_ITEM, List.of());
-        FaultInjector suspended = new FaultInjector().beforeFirst(write(StoreLayout.key()), () -> {
+        FaultInjector suspended = new FaultInjector().beforeFirst(firstItemOfTheLog(), () -> {
             copy(StoreInterceptor.NONE);
             target.items().delete(REVOKED, List.of());
         });
@@ -443,9 +452,10 @@ final class LogCopyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"N layout", "P#"})
+    @ValueSource(strings = {"N producer-ids", "P#"})
     void purgeInTheTargetFailsTheCopyAndTheTargetTakesTheNextOne(String written) {
         fill();
+        giveOutProducerIds();
         FaultInjector writes = new FaultInjector()
                 .beforeFirst(call -> call.isWrite() && call.key().startsWith(written), this::purgeDespiteTheMark);
 
@@ -520,7 +530,7 @@ final class LogCopyTest {
     @Test
     void sourceThatChangesAndChangesBackFailsTheCopy() {
         FaultInjector writes = new FaultInjector()
-                .beforeFirst(write(StoreLayout.key()), () -> source.items().put(REVOKED, REVOKED_ITEM, List.of()))
+                .beforeFirst(firstItemOfTheLog(), () -> source.items().put(REVOKED, REVOKED_ITEM, List.of()))
                 .afterEach(call -> {
                     if (write(REVOKED).test(call)) {
                         source.items().delete(REVOKED, List.of());
@@ -565,9 +575,10 @@ final class LogCopyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"segments/", "N layout"})
+    @ValueSource(strings = {"segments/", "N producer-ids"})
     void sourceThatChangesFailsTheCopyAndTheTargetTakesTheNextOne(String written) {
         fill();
+        giveOutProducerIds();
         Topic gone = source.create("gone", 1);
         FaultInjector writes = new FaultInjector()
                 .beforeFirst(
@@ -666,7 +677,7 @@ final class LogCopyTest {
         ItemKey key = TopicItem.key(other.create("orders", 1).name());
         FaultInjector writes = new FaultInjector()
                 .beforeFirst(
-                        write(StoreLayout.key()),
+                        firstItemOfTheLog(),
                         () -> target.items().put(key, other.items().get(key).orElseThrow(), List.of()));
 
         assertThatThrownBy(() -> copy(writes)).hasMessageContaining("written to the target");

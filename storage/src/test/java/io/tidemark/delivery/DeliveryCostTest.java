@@ -44,7 +44,7 @@ final class DeliveryCostTest {
                 .as("wake: head and cursors; run: cursor, subscription, head, records, head again")
                 .isEqualTo(new ItemReads(6, 1, 7, 7));
         assertThat(afterwards.itemWrites().requests()).isZero();
-        assertThat(afterwards.itemReads()).as("three idle minutes").isEqualTo(new ItemReads(6, 9, 12, 15));
+        assertThat(afterwards.itemReads()).as("three idle minutes").isEqualTo(new ItemReads(6, 6, 12, 12));
     }
 
     @Test
@@ -89,7 +89,7 @@ final class DeliveryCostTest {
     }
 
     @Test
-    void idleSubscriptionCostsFiveReadUnitsPerMinute() {
+    void idleSubscriptionCostsFourReadUnitsPerMinute() {
         env.subscribe();
         env.append(0, "first");
         env.deliver();
@@ -99,8 +99,8 @@ final class DeliveryCostTest {
 
         assertThat(idle.itemWrites().requests()).isZero();
         assertThat(idle.itemReads())
-                .as("subscriptions, topic, head, cursors, and timers of earlier releases")
-                .isEqualTo(new ItemReads(120, 180, 240, 300));
+                .as("subscriptions, topic, head and cursors")
+                .isEqualTo(new ItemReads(120, 120, 240, 240));
         assertThat(idle.objectReads().gets()).isZero();
     }
 

@@ -3,10 +3,7 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.util.HashSet;
@@ -44,20 +41,6 @@ final class CompactionCursorTest {
                         assertThat(((ItemValue.Blob) packed).value().size()).isLessThanOrEqualTo(10_000));
         CompactionCursor none = new CompactionCursor(0, 1, 0, Set.of());
         assertThat(CompactionCursor.decode(GOLDEN.key(), none.encode())).isEqualTo(none);
-    }
-
-    @Test
-    void compactionCannotDeleteTheCursorOfAnotherCompaction() {
-        ItemStore items = EmbeddedStore.inMemory().items();
-        items.put(GOLDEN.key(), GOLDEN.item(), List.of());
-        CompactionCursor earlier = new CompactionCursor(1_039, 2_081, 523, Set.of());
-        CompactionCursor further = new CompactionCursor(1_040, 2_081, 600, Set.of());
-
-        assertThat(items.delete(GOLDEN.key(), List.of(earlier.samePassCondition())))
-                .isInstanceOf(ConditionalWriteResult.ConditionFailed.class);
-        assertThat(items.delete(GOLDEN.key(), List.of(further.samePassCondition())))
-                .isInstanceOf(ConditionalWriteResult.Applied.class);
-        assertThat(items.get(GOLDEN.key())).isEmpty();
     }
 
     @Test

@@ -187,7 +187,7 @@ final class RunReadingTest {
     }
 
     @Test
-    void segmentsStayInLayout2UntilThePartitionHasARun() {
+    void segmentsOfLayout2AndOfRunsLieInOnePartition() {
         log.append(log.topic, 0, 5);
         log.mergeAll();
         assertThat(log.head(log.id).layout()).isEqualTo(2);

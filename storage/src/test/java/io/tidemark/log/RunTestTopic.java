@@ -36,7 +36,7 @@ final class RunTestTopic extends SweepEnvironment {
 
     RunTestTopic(long seed, Map<String, String> configs) {
         super(seed);
-        keepLayout2();
+        storeLayout2(true);
         topic = create("runs", 1, configs);
         id = topic.partition(0);
         name = new TopicPartition(topic.name(), 0);
@@ -73,9 +73,11 @@ final class RunTestTopic extends SweepEnvironment {
                 .when(ItemFormatVersion.currentCondition())
                 .add(PartitionHead.HIGH, run.lastOffsetDelta() + 1L)
                 .add(PartitionHead.SIZE, run.sizeBytes());
+        storeLayout2(false);
         assertThat(heads.update(
                         id, PartitionHead.appendToTail(update, List.of(run)).build()))
                 .isInstanceOf(ConditionalWriteResult.Applied.class);
+        storeLayout2(true);
         new TailWriter(heads, environment()).appended(topic.name(), id, head(id), 1);
     }
 

@@ -7,7 +7,6 @@ import io.tidemark.Tidemark;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
@@ -98,8 +97,7 @@ final class BusyKeysTest {
     }
 
     @Test
-    void passInLayout4SendsNoRequestForAnEmptySegment() {
-        log.items().put(StoreLayout.key(), StoreLayout.encode(4), List.of());
+    void passSendsNoRequestForAnEmptySegment() {
         log.configure("delete.retention.ms", "9999999999");
         ProducerEpoch producer = new ProducerEpoch(7, (short) 0);
         log.appendIn(producer, "x=aborted@1");

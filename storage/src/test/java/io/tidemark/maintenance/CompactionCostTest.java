@@ -62,8 +62,8 @@ final class CompactionCostTest {
     private void assertIdleStepReadsNoSegments() {
         StoreUsage idle = metered();
         assertThat(idle.itemReads().gets())
-                .as("mark of a copy, topic, twice, head, layout, and when tombstones expire")
-                .isEqualTo(6);
+                .as("mark of a copy, topic, twice, head, and when tombstones expire")
+                .isEqualTo(5);
         assertThat(idle.itemReads().queries()).isZero();
         assertThat(idle.objectReads().gets()).isZero();
         assertThat(idle.itemWrites().requests()).isZero();

@@ -603,14 +603,6 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void orderIsRefusedBeforeLayout5() {
-        log.keepLayout2();
-
-        assertThat(order(StoreInterceptor.NONE)).asString().contains("tidemark migrate");
-        assertThat(log.offsets().high()).isZero();
-    }
-
-    @Test
     @Exhaustive
     void ordersThatMeetAreBothStored() {
         for (int at = 1; ; at++) {

@@ -7,14 +7,10 @@ import io.tidemark.Exhaustive;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.compaction.SegmentSwapper;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SwapItem;
-import io.tidemark.migration.Migration;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
@@ -564,28 +560,5 @@ final class SwapRulesTest {
         settle();
         join();
         assertThat(begins()).containsExactly(0L, 3L, 6L, 9L, 12L, 15L);
-    }
-
-    @Test
-    void layout4JoinsNothingUntilItsMigrationAndThenNeedsNoWrite() {
-        log.items().put(StoreLayout.key(), StoreLayout.encode(4), List.of());
-        log.configure("retention.ms", "" + Duration.ofDays(36_500).toMillis());
-        addSegments(0, 5);
-        replace("a1=new@99");
-        log.deleteBefore(1);
-        log.live(Duration.ofDays(2));
-        assertThat(log.itemsOf(log.partition))
-                .isNotEmpty()
-                .noneMatch(entry -> ItemFormatVersion.isForSwaps(entry.item()));
-        assertThat(log.items().get(OrphanSweepCursor.key()).filter(ItemFormatVersion::isForSwaps))
-                .isEmpty();
-
-        new Migration(log.items(), log.environment()).run(Migration.Mode.UNPACED, progress -> {});
-
-        assertThat(log.items().get(OrphanSweepCursor.key()).filter(ItemFormatVersion::isForSwaps))
-                .isPresent();
-        log.live(Duration.ofHours(6));
-        assertThat(begins()).containsExactly(0L);
-        assertSound("migrated");
     }
 }

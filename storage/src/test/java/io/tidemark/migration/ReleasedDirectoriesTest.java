@@ -206,7 +206,7 @@ class ReleasedDirectoriesTest {
     }
 
     @Test
-    void programThatWritesToLayout2LeavesItReadableForItsRelease() throws IOException {
+    void programThatWritesToLayout2RaisesItsItemsButNotItsFiles() throws IOException {
         ReleasedSample sample = ReleasedSample.killed(2, directory);
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             MigratedSample opened = new MigratedSample(sample, store.objects(), store.items());
@@ -215,9 +215,7 @@ class ReleasedDirectoriesTest {
             opened.assertMaintenanceGoesOn();
         }
 
-        assertThat(AllItems.in(sample.data()).values())
-                .isNotEmpty()
-                .allSatisfy(item -> assertThat(item.attribute("v")).contains(ItemValue.of(2)));
+        assertThat(AllItems.in(sample.data())).containsEntry(StoreLayout.key(), StoreLayout.encode(5));
         assertThat(sample.data().resolve("manifest")).doesNotExist();
         try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
             assertThat(store.copyOfItemFiles())

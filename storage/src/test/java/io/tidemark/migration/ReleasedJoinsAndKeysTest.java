@@ -27,6 +27,7 @@ import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
@@ -127,7 +128,7 @@ class ReleasedJoinsAndKeysTest {
 
     @Test
     void interruptedSweepGoesOnAfterItsClaimHasExpired() {
-        assertThat(item(OrphanSweepCursor.key())).matches(ItemFormatVersion::isForSwaps);
+        assertThat(item(OrphanSweepCursor.key()).attribute("v")).contains(ItemValue.of(ItemFormatVersion.SWAPS));
         OrphanSweepCursor released = sweepCursor();
         assertThat(released.after()).startsWith(LogSegment.KEY_PREFIX);
         assertThat(released.done()).isFalse();

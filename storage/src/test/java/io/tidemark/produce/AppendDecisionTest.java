@@ -157,7 +157,7 @@ final class AppendDecisionTest {
                 .as("the batch has no object yet")
                 .isInstanceOf(AppendDecision.Append.class);
 
-        batch.storedIn(ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1)), 0, /* asRun= */ true);
+        batch.storedIn(ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1)), 0);
 
         assertThat(decide(headWithObjectCutoff(OBJECT_MS), batch)).isInstanceOf(AppendDecision.Append.class);
         assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch)).isEqualTo(Prerequisite.NEW_OBJECT);
@@ -192,8 +192,8 @@ final class AppendDecisionTest {
         PendingBatch first = batch(0, 0);
         PendingBatch second = pending(Optional.empty(), false);
         ObjectId object = ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1));
-        first.storedIn(object, 0, /* asRun= */ true);
-        second.storedIn(object, first.sizeBytes(), /* asRun= */ true);
+        first.storedIn(object, 0);
+        second.storedIn(object, first.sizeBytes());
         AppendPlan plan = new AppendPlan(new CachedHead(head(Map.of()), ARRIVED + 1), Instant.EPOCH, 1);
         assertThat(plan.add(first)).isTrue();
         assertThat(plan.isFullFor(second)).isFalse();

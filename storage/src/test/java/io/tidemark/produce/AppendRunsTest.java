@@ -23,7 +23,6 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemSize;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -31,9 +30,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests how the batches of one head update become runs, in both layouts. */
+/** Tests how the batches of one head update become runs. */
 final class AppendRunsTest {
     private static final int WRITE_UNIT_BYTES = 1_024;
 
@@ -52,20 +51,39 @@ final class AppendRunsTest {
     }
 
     @Test
-    void storeOfLayout2GetsOneReferenceForEachBatch() {
-        env.keepLayout2();
+    void storeOfLayout2GetsRunsBehindItsOldReferences() {
+        env.storeLayout2(true);
+        append(env.process(), plain("old", 1));
+        env.storeLayout2(false);
+        env.nameLayout(2);
 
-        offsets(plain("a", 1), plain("b", 1));
+        assertThat(offsets(plain("a", 1), plain("b", 1))).containsExactly(1L, 2L);
 
-        assertThat(env.head(0).tail()).hasSize(2).hasOnlyElementsOfType(BatchReference.SingleBatch.class);
-        assertThat(env.head(0).layout()).isEqualTo(2);
+        assertThat(env.head(0).tail())
+                .hasExactlyElementsOfTypes(BatchReference.SingleBatch.class, BatchReference.Run.class);
+        assertThat(StoreLayout.read(env.items())).isEqualTo(5);
+        assertThat(values()).containsExactly("old.0", "a.0", "b.0");
     }
 
     @Test
-    void unreachableLayoutItemDoesNotFailAnAppend() {
+    void appendFailsWithoutEffectUntilTheLayoutCanBeRead() {
         faults.fail(call -> call.isFor(StoreLayout.key()));
+        assertThat(append(plain("a", 1))).singleElement().isInstanceOf(ResultOrError.Failure.class);
+
+        faults.heal();
 
         assertThat(offsets(plain("a", 1))).containsExactly(0L);
+    }
+
+    @Test
+    void appendToANewerLayoutIsRefused() {
+        env.nameLayout(6);
+
+        assertThat(append(plain("a", 1)))
+                .singleElement()
+                .asString()
+                .contains("KAFKA_STORAGE_ERROR", "layout version 6");
+        assertThat(env.head(0).tail()).isEmpty();
     }
 
     @Test
@@ -106,9 +124,9 @@ final class AppendRunsTest {
     @Test
     @Exhaustive
     void flushOfMoreUpdatesThanTheRetryLimitIsAppendedWhole() {
-        env.keepLayout2();
-        Bytes[] batches =
-                Collections.nCopies(201 * AppendPlan.MAX_ENTRIES, plain("a", 1)).toArray(Bytes[]::new);
+        Bytes[] batches = IntStream.range(0, 201 * 5)
+                .mapToObj(sequence -> numbered(0, sequence))
+                .toArray(Bytes[]::new);
 
         assertThat(offsets(batches)).hasSameSizeAs(batches).isSorted();
     }
@@ -132,37 +150,18 @@ final class AppendRunsTest {
         assertThat(faults.calls()).filteredOn(StoreCall::isHeadUpdate).hasSize(2);
     }
 
-    /** The reply of the second append is lost. The layout is raised before the append with this number, or within it. */
     @ParameterizedTest
-    @CsvSource({"1, false", "2, false", "2, true", "3, false"})
-    void lostReplyStoresEachBatchOnceWhileTheLayoutIsRaised(int raisedAt, boolean within) {
-        for (Loss loss : Loss.values()) {
-            TopicEnvironment store = TopicEnvironment.inMemory(1);
-            store.keepLayout2();
-            Runnable raise = () -> {
-                new StoreLayout(store.items(), store.clock()).raise();
-                store.passes(StoreLayout.MAX_AGE);
-                append(store.process(), plain("other", 1), plain("other", 1));
-            };
-            FaultInjector lossy = new FaultInjector().lose(StoreCall::isHeadUpdate, 2, loss);
-            Tidemark writer = store.process(lossy);
-            List<String> acknowledged = new ArrayList<>();
-            for (int i = 1; i <= 3; i++) {
-                if (i == raisedAt && within) {
-                    lossy.beforeFirst(StoreCall::isHeadUpdate, raise);
-                } else if (i == raisedAt) {
-                    raise.run();
-                }
-                for (var result : append(writer, plain("a" + i, 1), plain("b" + i, 1))) {
-                    acknowledged.add(values(store).get((int) value(result).baseOffset()));
-                }
-            }
-            lossy.applyLateCalls();
+    @EnumSource(Loss.class)
+    void lostWriteOfTheRaiseStoresEachAcknowledgedBatchOnce(Loss loss) {
+        env.nameLayout(2);
+        faults.lose(call -> call.isWrite() && call.isFor(StoreLayout.key()), 1, loss);
 
-            assertThat(acknowledged).as("%s", loss).containsExactly("a1.0", "b1.0", "a2.0", "b2.0", "a3.0", "b3.0");
-            assertThat(values(store)).as("%s", loss).hasSize(8);
-            store.assertAudited(loss.toString());
-        }
+        assertThat(offsets(plain("a", 1), plain("b", 1))).containsExactly(0L, 1L);
+        faults.applyLateCalls();
+
+        assertThat(faults.triggered()).isTrue();
+        assertThat(values()).containsExactly("a.0", "b.0");
+        env.assertAudited(loss.toString());
     }
 
     /** Ten producers write to the partition in each interval. It is neither the first in its objects, nor young. */

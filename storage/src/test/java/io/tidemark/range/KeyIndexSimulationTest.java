@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -42,7 +41,7 @@ final class KeyIndexSimulationTest {
             RandomLog log =
                     new RandomLog(seed, List.of(RandomLog.Timestamps.values()).get(Math.floorMod(seed, 4)));
             log.change(random.nextInt(100));
-            new StoreLayout(log.items(), log.clock()).raise();
+            log.storeLayout2(false);
             TestEnvironment.value(log.tidemark
                     .topics()
                     .alterConfigs(log.topic.name(), List.of(TopicConfigChange.set(TopicConfig.KEY_INDEX, "true"))));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.produce.PartitionBatch;
@@ -74,7 +73,7 @@ public final class RandomLog extends TestEnvironment {
         this.timestamps = timestamps;
         this.beganInLayout2 = random.nextInt(3) == 0;
         if (beganInLayout2) {
-            keepLayout2();
+            storeLayout2(true);
         }
         Map<String, String> configs = new HashMap<>(Map.of("retention.ms", "-1"));
         this.isCompacted = random.nextInt(3) == 0;
@@ -104,7 +103,7 @@ public final class RandomLog extends TestEnvironment {
             } else if (choice < 98) {
                 maintain();
             } else if (choice < 99) {
-                new StoreLayout(items(), clock()).raise();
+                storeLayout2(false);
             } else {
                 int partition = random.nextInt(topic.partitionCount());
                 long high = head(topic.partition(partition)).offsets().high();

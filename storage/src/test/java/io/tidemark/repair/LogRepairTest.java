@@ -95,6 +95,23 @@ final class LogRepairTest {
     }
 
     @Test
+    void repairRaisesARestoredTableOfLayout2ButItsSurveyDoesNot() {
+        live.env.storeLayout2(true);
+        RestorableLog restored = fridaysTable();
+        live.env.nameLayout(2);
+        restored.env.nameLayout(2);
+        assertThat(restored.plans(fromLive)).hasSize(1);
+        assertThat(StoreLayout.read(restored.env.items())).isEqualTo(2);
+
+        assertThat(restored.repair(fromLive).get(0).losses()).isEmpty();
+
+        assertThat(StoreLayout.read(restored.env.items())).isEqualTo(5);
+        assertThat(StoreLayout.read(live.env.items())).isEqualTo(2);
+        assertThat(restored.records()).isEqualTo(live.records().subList(0, 11));
+        restored.assertSound();
+    }
+
+    @Test
     void unmergedWriteComesFromTheOldTableWhichIsNotChanged() {
         RestorableLog restored = fridaysTable();
         Map<ItemKey, Item> oldItems = live.env.scan();
@@ -281,13 +298,6 @@ final class LogRepairTest {
                 live.environment());
 
         assertThatThrownBy(() -> withEmptyBucket.survey(topic -> {})).hasMessageContaining("Check both names");
-    }
-
-    @Test
-    void earlierLayoutIsRefused() {
-        live.env.items().put(StoreLayout.key(), StoreLayout.encode(4), List.of());
-
-        assertRefused(live, ALONE, "tidemark migrate");
     }
 
     @Test

@@ -72,6 +72,7 @@ public class TestEnvironment {
 
     private final ManualClock clock = new ManualClock(START.toEpochMilli());
     private final Set<String> partitionKeys = ConcurrentHashMap.newKeySet();
+    private final Layout2ItemStore layout2;
     private final ItemStore items;
     private final ObjectStore objects;
     private final RuntimeEnvironment environment;
@@ -85,7 +86,8 @@ public class TestEnvironment {
     }
 
     protected TestEnvironment(ItemStore items, ObjectStore objects, RandomGenerator random, Executor executor) {
-        this.items = new SharedClockItemStore(new KeyRecorder(items, partitionKeys), clock);
+        this.layout2 = new Layout2ItemStore(new KeyRecorder(items, partitionKeys));
+        this.items = new SharedClockItemStore(layout2, clock);
         this.objects = objects;
         this.environment = new RuntimeEnvironment(clock, random, pause -> {}, executor);
     }
@@ -206,9 +208,14 @@ public class TestEnvironment {
         return value(process().topics().createInternal(new NewTopic(name, Optional.of(partitions), configs)));
     }
 
-    /** Makes the processes that start from now on append in layout 2, as in a store that was not migrated. */
-    public final void keepLayout2() {
-        items.put(StoreLayout.key(), StoreLayout.encode(2), List.of());
+    /** Sets whether appends and merges leave the items of layout 2, as a process of release 0.2.0 does. */
+    public final void storeLayout2(boolean isOn) {
+        layout2.turn(isOn);
+    }
+
+    /** Makes the store name this layout. The next new process that writes raises it again. */
+    public final void nameLayout(long layout) {
+        items.put(StoreLayout.key(), StoreLayout.encode(layout), List.of());
     }
 
     /** Reads the head of a partition from the item store. */

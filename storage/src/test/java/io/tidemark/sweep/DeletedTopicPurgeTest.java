@@ -144,7 +144,8 @@ final class DeletedTopicPurgeTest {
      */
     @Test
     void partitionsOfAHalfCreatedTopicAreDeletedAfterOneHour() {
-        FaultInjector stopping = new FaultInjector().stopAt(8, Stop.BEFORE);
+        FaultInjector stopping =
+                new FaultInjector().fail(call -> call.isWrite() && call.isFor(TopicItem.key(new TopicName("orders"))));
         try {
             env.process(stopping).topics().create(new NewTopic("orders", Optional.of(2), Map.of()));
         } catch (StoreUnavailableException stopped) {

@@ -178,7 +178,7 @@ final class OrphanNotesTest {
         assertThat(TableIdItem.encode("t")).isEqualTo(new Item(Map.of("v", ItemValue.of(2), "id", ItemValue.of("t"))));
         assertThat(BucketMark.key(12)).isEqualTo("segments/owner/00000000000000000012");
         assertThat(new BucketMark("t", "orders").encode()).isEqualTo(Bytes.utf8("t\norders\n"));
-        assertThat(new SweepItem(OrphanSweepCursor.begin(env.now()), Optional.of(7L), true)
+        assertThat(new SweepItem(OrphanSweepCursor.begin(env.now()), Optional.of(7L))
                         .encode()
                         .attributes())
                 .containsEntry("noted", ItemValue.of(7));

@@ -9,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
-import io.tidemark.admin.NewTopic;
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TableItem;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
@@ -25,7 +23,6 @@ import io.tidemark.table.TableStatus.State;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumns;
 import io.tidemark.topic.TableProgress;
-import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -43,42 +40,6 @@ final class TablesTest {
     private final TestEnvironment env = new TestEnvironment(1);
     private final Tidemark log = env.process();
     private final TableRegistry tables = log.tables();
-
-    @Test
-    void bothConfigsAreRefusedUntilTheLayoutIs3() {
-        env.keepLayout2();
-        env.create(ORDERS.value(), 1, Map.of());
-
-        assertRefused(alter(set(TABLE_ENABLE, "false")), "tidemark migrate");
-        assertRefused(alter(set(TABLE_COLUMNS, "id long")), "layout 3");
-        assertRefused(log.topics().validateConfigs(ORDERS, List.of(set(TABLE_ENABLE, "true"))), "layout 3");
-        assertRefused(log.topics().create(new NewTopic("new", Optional.empty(), ENABLED)), "layout 3");
-
-        new StoreLayout(env.items(), env.clock()).raise();
-        value(alter(set(TABLE_ENABLE, "true")));
-    }
-
-    @Test
-    void whatLayout3TakesForDamageIsRefusedUntilTheLayoutIs4() {
-        env.items().put(StoreLayout.key(), StoreLayout.encode(3), List.of());
-        env.create(ORDERS.value(), 1, ENABLED);
-        List<TopicConfigChange> changes = List.of(
-                set("cleanup.policy", "compact"),
-                set(TABLE_COLUMNS, "id long, at timestamp(UTC)"),
-                set(TopicConfig.TABLE_SCHEMA, "true"),
-                set(TopicConfig.TABLE_RETENTION_MS, "1"),
-                set(TopicConfig.TABLE_MAX_HOLD_MS, "0"));
-
-        changes.forEach(change -> assertRefused(alter(change), "needs layout 4"));
-        assertRefused(
-                log.topics()
-                        .create(new NewTopic(
-                                "new", Optional.empty(), Map.of(TABLE_ENABLE, "true", "cleanup.policy", "compact"))),
-                "compacted topic needs layout 4");
-
-        new StoreLayout(env.items(), env.clock()).raise();
-        changes.forEach(change -> value(alter(change)));
-    }
 
     @Test
     void timestampColumnCanGetAZoneButNotAnotherOne() {

@@ -39,7 +39,7 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs, 
                     + time(TOMBSTONE_TIME)
                             .map(time -> "is gone by " + shown(values.get().plus(time)) + ".")
                             .orElse("stays for ever, " + remedy(TOMBSTONE_TIME)));
-            lines.add("That needs layout 5, and maintenance without a backlog. A data directory takes one more day,"
+            lines.add("That needs maintenance without a backlog. A data directory takes one more day,"
                     + " and a sweep_grace_minutes above 24 hours also adds time.");
         }
         Optional<Duration> hold = time(TopicConfig.TABLE_MAX_HOLD_MS);

@@ -71,7 +71,7 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
         this.metrics = MetricSettings.of(variables);
         this.metricLines = metricLines;
         this.stores = AwsStores.open(settings, environment.random());
-        LayoutCheck.refuseNewerLayout(stores.items(), environment);
+        LayoutCheck.refuseNewerLayout(stores.items());
         this.catalog = new GlueTables(settings, database);
         this.lake = new Lake(new Tidemark(stores.objects(), stores.items(), environment), catalog, clock);
     }

@@ -173,14 +173,12 @@ final class DecodedDeliveryTest {
     }
 
     @Test
-    void decodeIsRefusedInLayout3() {
-        env.log.items().put(StoreLayout.key(), StoreLayout.encode(3), List.of());
+    void decodeRaisesLayout3() {
+        env.log.nameLayout(3);
 
-        assertThat(env.process.subscriptions().put(request(true), 10))
-                .isInstanceOfSatisfying(
-                        ResultOrError.Failure.class,
-                        refused -> assertThat(refused.details().message()).contains("layout 4", "tidemark migrate"));
-        subscribe(false);
+        assertThat(env.log.process().subscriptions().put(request(true), 10)).isInstanceOf(ResultOrError.Success.class);
+
+        assertThat(StoreLayout.read(env.log.items())).isEqualTo(5);
     }
 
     private void subscribe(boolean decodes) {

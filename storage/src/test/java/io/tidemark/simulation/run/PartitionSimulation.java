@@ -2,7 +2,6 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.IndexEntryRecorder;
 import io.tidemark.simulation.TopicEnvironment;
@@ -23,7 +22,6 @@ final class PartitionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 60, 25, 10};
 
-    private static final int MAX_STEPS_IN_LAYOUT_2 = 1_000;
     private static final Duration MAX_SKEW = Duration.ofDays(1);
 
     private final Random random;
@@ -52,8 +50,8 @@ final class PartitionSimulation {
      */
     long run() throws InterruptedException {
         if (random.nextInt(3) == 0) {
-            env.keepLayout2();
-            actors.add(this::raiseLayout);
+            // The processes race to raise it.
+            env.nameLayout(2);
         }
         for (int i = 0; i < 2; i++) {
             actors.add(new NonIdempotentProducer(process(), model, times, random(), "p" + i));
@@ -75,12 +73,6 @@ final class PartitionSimulation {
         checkAtRest();
         store.close();
         return model.now().high();
-    }
-
-    /** Raises the layout at some time. Each process notices that within a minute, or when it restarts. */
-    private void raiseLayout() {
-        scheduler.awaitTurn(random.nextInt(MAX_STEPS_IN_LAYOUT_2));
-        new StoreLayout(env.items(), env.clock()).raise();
     }
 
     private SimulatedProcess process() {
