@@ -41,6 +41,12 @@
       <groupId>com.ethlo.time</groupId>
       <artifactId>itu</artifactId>
     </dependency>
+    <!-- Iceberg's Avro files and Hadoop need this library. The module schemas takes Avro without it. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Iceberg and Parquet use the versions of Jackson, Caffeine, SLF4J and zstd that the other modules ship. -->
     <dependency>
       <groupId>org.apache.iceberg</groupId>

@@ -5,13 +5,13 @@ import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
 import io.tidemark.record.Bytes;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 
 /** Checks the query, the media types and the body of a request against its route. */
 final class ApiRequestReader {
@@ -98,16 +98,11 @@ final class ApiRequestReader {
         return essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
     }
 
-    /** The JDK's stream would lose a later member whose header is cut or damaged, without an error. */
     private static Bytes unzip(Bytes zipped, int maxBytes) {
-        try (var members = GzipCompressorInputStream.builder()
-                .setByteArray(zipped.toByteArray())
-                .setDecompressConcatenated(true)
-                .get()) {
+        try (var members = new GzipMembers(new ByteArrayInputStream(zipped.toByteArray()))) {
             return atMost(Bytes.wrap(members.readNBytes(maxBytes + 1)), maxBytes);
         } catch (IOException e) {
-            throw HttpErrorException.badRequest(
-                    "The content encoding is gzip, but the body is not valid gzip, or other bytes follow its end.");
+            throw HttpErrorException.badRequest("The content encoding is gzip, but the body is not valid gzip.");
         }
     }
 

@@ -72,12 +72,13 @@ abstract class ValueRouteTest {
         assertThat(valueOf(sendZipped(body))).isEqualTo(body);
     }
 
-    @Test
-    void gzipMembersAreJoined() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\0\0\0\0", "\r\n"})
+    void gzipMembersAreJoinedAndPaddingAtTheEndIsIgnored(String padding) throws IOException {
         Bytes large = Bytes.wrap(randomBytes(20_000));
         Bytes small = Bytes.utf8("tea");
 
-        HttpAnswer answer = sendAsGzip(VALUES, zip(large), zip(small), zip(Bytes.EMPTY));
+        HttpAnswer answer = sendAsGzip(VALUES, zip(large), zip(small), zip(Bytes.EMPTY), Bytes.utf8(padding));
 
         assertThat(valueOf(answer))
                 .isEqualTo(Bytes.concat(List.of(large, small)).toByteArray());
@@ -94,11 +95,6 @@ abstract class ValueRouteTest {
                     .isEqualTo(400);
         }
         for (String stray : List.of("\0", "\n", "x")) {
-            assertThat(sendAsGzip(ORDERS + route, member, Bytes.utf8(stray))
-                            .json()
-                            .path("message")
-                            .asText())
-                    .contains("other bytes follow its end");
             assertThat(sendAsGzip(ORDERS + route, member, Bytes.utf8(stray), member)
                             .status())
                     .isEqualTo(400);

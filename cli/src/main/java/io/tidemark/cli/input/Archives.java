@@ -1,12 +1,12 @@
 package io.tidemark.cli.input;
 
+import io.tidemark.api.http.GzipMembers;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.zip.ZipException;
-import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 
 /** Unpacks gzip and zstd as a stream. */
 final class Archives {
@@ -24,13 +24,7 @@ final class Archives {
         if (!isPacked(first)) {
             return file;
         }
-        // The JDK's stream would lose a later member whose header is cut or damaged, without an error.
-        InputStream content = first[0] == 0x1f
-                ? GzipCompressorInputStream.builder()
-                        .setInputStream(file)
-                        .setDecompressConcatenated(true)
-                        .get()
-                : new ZstdFrames(file);
+        InputStream content = first[0] == 0x1f ? new GzipMembers(file) : new ZstdFrames(file);
         return new BufferedInputStream(content, BUFFER_BYTES);
     }
 

@@ -64,15 +64,15 @@ class KindsOfFilesTest {
         }
         damaged.add(join(first, "\n".getBytes(UTF_8), second));
         damaged.add(join(first, new byte[200_000], second));
-        damaged.add(join(first, new byte[1]));
         damaged.add(join(first, "2024-03-10,y\n".getBytes(UTF_8)));
 
         assertThat(load("a.csv.gz", join(first, gzip(""), second)).records()).hasSize(2);
+        assertThat(load("a.csv.gz", join(first, second, new byte[200_000], "\r\n".getBytes(UTF_8)))
+                        .records())
+                .hasSize(2);
         assertThat(damaged)
                 .allSatisfy(content -> assertThatThrownBy(() -> load("a.csv.gz", content))
-                        .message()
-                        .containsPattern(
-                                "gzip file is incomplete or damaged|Unexpected data after a valid .gz stream"));
+                        .hasMessageContaining("gzip file is incomplete or damaged"));
     }
 
     private static byte[] gzip(String text) throws IOException {
