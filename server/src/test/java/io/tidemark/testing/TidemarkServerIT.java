@@ -196,7 +196,7 @@ class TidemarkServerIT {
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(List.of(partition));
-            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
             while (consumer.position(partition) < end) {
                 consumer.poll(Duration.ofMillis(100))
                         .forEach(record -> values.add(Objects.toString(record.value(), "")));
