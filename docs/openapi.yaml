@@ -1409,7 +1409,7 @@ paths:
       summary: Stop calling the function of the queue
       description: |
         Calls that have begun end as usual. A redrive stops too, until the next `:resume` or `:redrive`. Other workers of
-        the queue go on. Release 0.6.0 ignores the pause.
+        the queue go on.
       responses:
         "200":
           description: the queue
@@ -3015,7 +3015,7 @@ components:
       description: |
         The decimal mark of the texts that `compare` reads as numbers. The other mark then separates groups of three
         digits. Without it, `1,200.00` is a number, and `1,200` and `800,50` are `uncompared`. It changes neither the
-        numbers in JSON objects, nor those of the patterns, nor `numeric`. Releases before 0.9.0 answer with status 400.
+        numbers in JSON objects, nor those of the patterns, nor `numeric`.
       schema: {type: string, enum: [point, comma]}
     search_in:
       name: search_in
@@ -3454,7 +3454,7 @@ components:
               peak_read_units: {type: number}
         missing_servers:
           type: array
-          description: the addresses of live servers that have just started, or run an earlier release
+          description: the addresses of live servers that have just started
           items: {type: string}
         capacity:
           type: [object, "null"]
@@ -3472,7 +3472,7 @@ components:
           type: object
           required: [saved_dollars_per_month]
           properties:
-            saved_dollars_per_month: {type: number, description: "an estimate of what `--max-early-flushes 0` would save. Servers of earlier releases add nothing to it."}
+            saved_dollars_per_month: {type: number, description: "an estimate of what `--max-early-flushes 0` would save."}
         clients:
           type: array
           description: the Kafka clients with the most requests that did not wait for the commit interval
