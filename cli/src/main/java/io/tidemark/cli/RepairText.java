@@ -27,7 +27,6 @@ final class RepairText {
             lines.add("damaged   " + nameOf(plan) + ": " + recovered + count(plan.lostRecords(), "record") + " lost");
             plan.losses().forEach(loss -> lines.add(INDENT + "lost: " + describe(loss)));
             plan.lostObjects().forEach(key -> lines.add(INDENT + "missing or damaged: object " + key));
-            plan.newLogStart().ifPresent(start -> lines.add(INDENT + "The log start moves to offset " + start + "."));
             if (!plan.failedErasures().isEmpty()) {
                 lines.add(INDENT + "Warning: erasures fail, because their tombstones at the offsets "
                         + plan.failedErasures() + " are lost. Run `tidemark erase --history` again for their keys.");
@@ -38,27 +37,8 @@ final class RepairText {
             }
         }
         survey.problems().forEach(problem -> lines.add("no repair " + problem));
-        addSeeks(survey.plans(), lines);
         survey.topics().stream().sorted().forEach(topic -> addSum(topic, survey.plans(), lines));
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
-    }
-
-    /** A seek by no records moves a group only in the partitions where it stands below the log start. */
-    private static void addSeeks(List<RepairPlan> plans, List<String> lines) {
-        List<String> seeks = plans.stream()
-                .filter(plan -> plan.newLogStart().isPresent())
-                .map(plan -> plan.topic().name().value())
-                .distinct()
-                .map(topic -> INDENT + "  tidemark groups seek --by 0 " + (topic.startsWith("-") ? "-- " : "")
-                        + "GROUP " + topic)
-                .toList();
-        if (!seeks.isEmpty()) {
-            lines.add(
-                    "groups    Warning: if a consumer group stands below a new log start, Kafka's default auto.offset.reset=latest");
-            lines.add(INDENT
-                    + "makes it skip all sound records too. Stop the consumers, and after the repair move each group:");
-            lines.addAll(seeks);
-        }
     }
 
     private static void addSum(TopicName topic, List<RepairPlan> all, List<String> lines) {

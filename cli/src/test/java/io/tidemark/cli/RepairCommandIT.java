@@ -69,7 +69,7 @@ class RepairCommandIT {
                 .doesNotContain("repaired  orders-1");
         assertThat(fully.status()).isZero();
         assertThat(fully.out())
-                .contains("moves to offset 100", "repaired  orders-1")
+                .contains("lost: offsets 0 to 99,", "repaired  orders-1")
                 .doesNotContain("orders-0");
         assertThat(run("audit", "--deep").out()).contains("belongs to the table " + live.table(), "findings  none");
         assertThat(AwsTestEndpoint.scan(live)).isEqualTo(oldItems);

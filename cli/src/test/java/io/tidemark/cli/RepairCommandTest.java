@@ -97,11 +97,11 @@ class RepairCommandTest {
 
         assertThat(result.status()).isZero();
         assertThat(result.out())
-                .contains("The log start moves to offset 1.", "repaired  a-0", "repaired  b-0")
+                .contains("repaired  a-0", "repaired  b-0")
                 .containsOnlyOnce("Keys can be missing, have older values, or return after their deletion.");
         assertThat(audit().out()).contains("findings  none");
         assertThat(offsets("a", 0)).containsExactly(0L, 2L);
-        assertThat(offsets("b", 1)).containsExactly(1L, 2L);
+        assertThat(offsets("b", 0)).containsExactly(1L, 2L);
     }
 
     @Test

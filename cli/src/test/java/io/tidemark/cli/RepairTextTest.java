@@ -49,31 +49,6 @@ final class RepairTextTest {
     }
 
     @Test
-    void onlyATopicWhoseLogStartMovesGetsOneSeekForItsGroups() {
-        SweepEnvironment log = new SweepEnvironment(1);
-        Topic orders = log.create("orders", 2);
-        Topic users = log.create("users", 1);
-        produce(log, users, 0, 1_000);
-        List<String> sound = log.keys("data/");
-        produce(log, users, 0, 2_000);
-        log.objects()
-                .delete(log.keys("data/").stream()
-                        .filter(key -> !sound.contains(key))
-                        .toList());
-        assertThat(textOf(log)).contains("users: 500 records lost").doesNotContain("groups");
-        produce(log, orders, 0, 1_000);
-        produce(log, orders, 1, 1_000);
-        log.objects()
-                .delete(log.keys("data/").stream()
-                        .filter(key -> !sound.contains(key))
-                        .toList());
-
-        assertThat(textOf(log))
-                .contains("auto.offset.reset=latest", "tidemark groups seek --by 0 GROUP orders\n")
-                .containsOnlyOnce("groups seek");
-    }
-
-    @Test
     void repairAndAuditNameTheKeyOfADamagedSegment() {
         SweepEnvironment log = new SweepEnvironment(1);
         produce(log, log.create("orders", 1, Map.of("retention.ms", "-1")), 0, 1_000);

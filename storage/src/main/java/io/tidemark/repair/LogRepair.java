@@ -134,10 +134,8 @@ public final class LogRepair {
         String name = shown.topic().name() + "-" + shown.partition().partition();
         for (int plans = 1; ; plans++) {
             try {
-                // A move of the log start compares nothing, and the lost objects may be back since the survey.
-                RepairPlan plan = plans == 1 && shown.newLogStart().isEmpty()
-                        ? shown
-                        : new PartitionSurvey(stores, old, shown.topic(), shown.partition()).plan();
+                RepairPlan plan =
+                        plans == 1 ? shown : new PartitionSurvey(stores, old, shown.topic(), shown.partition()).plan();
                 if (!plan.losesNoMoreThan(shown)) {
                     throw new RepairException(
                             name + " has lost more records since it was read. Run the command again.");

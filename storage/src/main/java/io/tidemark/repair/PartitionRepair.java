@@ -12,7 +12,6 @@ import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore;
 import io.tidemark.maintenance.MergeCommit;
 import io.tidemark.partition.LogIterator;
-import io.tidemark.partition.LogStartUpdateBuilder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.partition.TailSealer;
@@ -35,14 +34,14 @@ import java.util.function.Predicate;
  * Carries out the plan for one partition. Used once, by one thread.
  *
  * <p><b>What must hold.</b> No write takes a record from readers that they could read before. No offset is given up that the
- * plan does not list. After each write, a new survey finds exactly the work that is left.
+ * plan does not list. After each write, a new survey finds exactly the work that is left. The log start never moves: a
+ * consumer below it would follow its {@code auto.offset.reset}, and by default skip the sound records too.
  *
  * <p><b>The steps.</b> Each is a write that maintenance makes too, with the same conditions. So writers and maintenance may go on.
  *
  * <ol>
  *   <li>Finish a swap or merge that a stopped run has left. Its result may have records that the plan takes for lost.
  *   <li>Seal the tail, if it has a hole.
- *   <li>Move the log start, if the first records are lost. Later, nothing would show that they were.
  *   <li>Swap each damaged segment for a mended one.
  *   <li>Merge the pages up to the last hole.
  * </ol>
@@ -79,12 +78,6 @@ final class PartitionRepair {
         updateHeadWhile(
                 head -> head.offsets().sealed() <= steps.mergeTo(),
                 head -> new TailSealer(heads, stores.executor()).seal(partition, head));
-        plan.newLogStart()
-                .ifPresent(start -> updateHeadWhile(
-                        head -> head.offsets().low() < start,
-                        head -> heads.update(
-                                partition,
-                                LogStartUpdateBuilder.move(head, start).build())));
         steps.segments().forEach(this::swap);
         while (mergeNextPages()) {
             // Each call commits one segment.

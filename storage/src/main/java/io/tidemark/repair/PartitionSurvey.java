@@ -6,7 +6,6 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MergeCommit;
 import io.tidemark.partition.BatchByteRange;
-import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
@@ -38,7 +37,6 @@ final class PartitionSurvey {
     private final Deque<RepairPlan.Loss> losses = new ArrayDeque<>();
     private final Set<String> lostObjects = new LinkedHashSet<>();
     private Optional<ObjectId> lastSegment = Optional.empty();
-    private Optional<Long> firstRecord = Optional.empty();
     private long mergeTo = -1;
     private long recoveredRecords;
     private long lostRecords;
@@ -76,19 +74,17 @@ final class PartitionSurvey {
                 lostRecords,
                 List.copyOf(losses),
                 List.copyOf(lostObjects),
-                Optional.of(firstRecord.orElse(offsets.high()))
-                        .filter(first -> !losses.isEmpty() && losses.getFirst().firstOffset() < first),
                 failedErasures(),
                 new RepairPlan.Steps(List.copyOf(segments), offsets.merged(), mergeTo, markers.finish(), fingerprints));
     }
 
-    /** An order has nothing left to remove if no record before its tombstone survives. */
+    /** An order at offset 0 has nothing to remove. */
     private List<Long> failedErasures() {
         ErasureOrders orders =
                 offsets.erased() == 0 ? ErasureOrders.NONE : ErasureOrders.read(stores.items(), partition);
         return orders.where(ErasureOrders.Order::needsPass).stream()
                 .map(ErasureOrders.Order::offset)
-                .filter(offset -> firstRecord.orElse(offsets.high()) < offset
+                .filter(offset -> offset > 0
                         && losses.stream()
                                 .anyMatch(loss -> loss.firstOffset() <= offset && offset <= loss.lastOffset()))
                 .toList();
@@ -117,9 +113,6 @@ final class PartitionSurvey {
             }
             next = batch.lastOffset() + 1;
             markers.add(batch);
-            if (firstRecord.isEmpty() && !batch.isControl()) {
-                firstRecord = batch.firstAtOrAfter(Long.MIN_VALUE, from).map(OffsetAndTimestamp::offset);
-            }
         }
         if (mayLackMarkers && next <= range.lastOffset()) {
             markers.addGap(next, range.lastOffset());

@@ -6,7 +6,6 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 
 /**
  * What the repair of one partition does.
@@ -14,8 +13,7 @@ import java.util.Optional;
  * @param recoveredRecords how many records come from the old table
  * @param lostRecords how many records are given up. Where an item does not know its records, each offset counts.
  * @param lostObjects the keys of the first objects with lost records
- * @param newLogStart present if the first records of the partition are lost
- * @param failedErasures the offsets of lost tombstones whose orders still have records to remove
+ * @param failedErasures the offsets of lost tombstones whose orders have not had their pass
  */
 public record RepairPlan(
         Topic topic,
@@ -24,7 +22,6 @@ public record RepairPlan(
         long lostRecords,
         List<Loss> losses,
         List<String> lostObjects,
-        Optional<Long> newLogStart,
         List<Long> failedErasures,
         Steps steps) {
     /** Lost offsets. Their records had times within these bounds; a bound of -1 is not known. */

@@ -131,7 +131,7 @@ final class LogRepairTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void lostTombstoneFailsItsErasureUnlessAllEarlierRecordsAreLostToo(boolean hasEarlierRecord) {
+    void lostTombstoneFailsItsErasureUnlessItWasTheFirstRecord(boolean hasEarlierRecord) {
         String key = "k".repeat(LARGE);
         if (hasEarlierRecord) {
             live.append(10, key);
@@ -195,7 +195,7 @@ final class LogRepairTest {
         List<RepairPlan> plans = restored.repair(fromLive);
 
         assertThat(lossesOf(plans)).containsExactly("0-1");
-        assertThat(restored.low()).isEqualTo(2);
+        assertThat(restored.low()).isZero();
         assertThat(restored.offsets()).containsExactly(2L, 3L);
         restored.assertSound();
     }

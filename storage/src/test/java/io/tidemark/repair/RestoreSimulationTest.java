@@ -199,9 +199,8 @@ final class RestoreSimulationTest {
                                 && loss.minTimestampMs() <= record.timestampMs()
                                 && record.timestampMs() <= loss.maxTimestampMs()));
         assertThat(plans.stream().mapToLong(RepairPlan::lostRecords).sum()).isGreaterThanOrEqualTo(lost.size());
-        if (!had.isEmpty() && lost.contains(had.get(0))) {
-            assertThat(log.low())
-                    .isEqualTo(after.isEmpty() ? log.head().offsets().high() : after.get(0));
+        if (!had.isEmpty()) {
+            assertThat(log.low()).isLessThanOrEqualTo(had.get(0));
         }
         assertThat(log.plans(old)).isEmpty();
     }
