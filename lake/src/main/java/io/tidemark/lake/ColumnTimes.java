@@ -77,6 +77,11 @@ final class ColumnTimes {
                 .map(micros -> micros + local.get(ChronoField.MICRO_OF_SECOND));
     }
 
+    /** As seconds, these numbers are the years 2001 to 2286. As milliseconds, they are January to April 1970. */
+    static boolean mayBeSeconds(long number) {
+        return number >= 1_000_000_000L && number < 10_000_000_000L;
+    }
+
     /** Returns microseconds, or empty outside the years 1 to 9999. */
     static Optional<Long> ofMillis(long ms) {
         return ms >= FIRST_MS && ms <= LAST_MS ? Optional.of(ms * 1000) : Optional.empty();

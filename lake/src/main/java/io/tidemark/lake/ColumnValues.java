@@ -33,13 +33,20 @@ final class ColumnValues {
             case DECIMAL -> toDecimal(text, column.precision(), column.scale());
             case BOOLEAN -> toBoolean(text);
             case TIMESTAMP ->
-                ColumnTimes.parse(text, column.zone()).or(() -> toLong(text).flatMap(ColumnTimes::ofMillis));
+                ColumnTimes.parse(text, column.zone())
+                        .or(() -> toLong(text)
+                                .filter(number -> !ColumnTimes.mayBeSeconds(number))
+                                .flatMap(ColumnTimes::ofMillis));
         };
     }
 
     /** Returns the note for a text that does not fit. */
     static String whyMisfit(TableColumn column, String text) {
         String note = "not a " + column.typeName();
+        if (column.type() == TableColumn.Type.TIMESTAMP
+                && toLong(text).filter(ColumnTimes::mayBeSeconds).isPresent()) {
+            return note + " in milliseconds, so declare a long for seconds";
+        }
         if (column.type() != TableColumn.Type.TIMESTAMP
                 || ColumnTimes.parse(text, Optional.of(ZoneOffset.UTC)).isEmpty()) {
             return note;

@@ -201,6 +201,12 @@ class RowConverterTest {
     }
 
     @Test
+    void numberOfSecondsIsNoTimestampIn1970() {
+        assertThat(convert("a timestamp, b long /a", "{\"a\":1790000000}"))
+                .isEqualTo("a: not a timestamp in milliseconds, so declare a long for seconds|null|1790000000");
+    }
+
+    @Test
     void timestampBeyondMicrosecondsIsNullWithANote() {
         StructLike row = row("", Long.MAX_VALUE, Bytes.EMPTY);
 
