@@ -161,7 +161,9 @@ paths:
       operationId: createTopic
       tags: [admin]
       summary: Create a topic
-      description: With `validate_only`, the request is only checked, and the answer has status 200.
+      description: |
+        Without a `retention.ms`, the topic keeps its records for ever, unless the server has `--default-retention`.
+        With `validate_only`, the request is only checked, and the answer has status 200.
       requestBody:
         required: true
         content:
@@ -3840,7 +3842,19 @@ components:
         | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
         | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` names it |
         | PAGE_TOKEN_REFUSED | the `page_token` is damaged, is for another topic or query, or lies above the end of a restored log; start again without it |
+        | CONSENT_NEEDED | the change can delete data or move keys; `needs` says what the list `allow` lacks |
+        | COMPACTED_TOPIC_HAS_RECORDS | a request with `allow` cannot add partitions to this topic |
       type: string
+    Allow:
+      description: |
+        What the caller agrees to. If a request has this list, even an empty one, a change that can delete data or move
+        keys is refused with CONSENT_NEEDED unless the list names it. Without the list, the request is the caller's own
+        choice. See `docs/reference/configs.md#consent`.
+      type: [array, "null"]
+      maxItems: 3
+      items: {$ref: "#/components/schemas/Consent"}
+    Consent:
+      enum: [lower_retention, other_cleanup_policy, more_partitions]
     Problem:
       type: object
       required: [error_code, message]
@@ -3856,6 +3870,16 @@ components:
         kafka_error_code: {type: integer}
         error_name: {$ref: "#/components/schemas/ErrorName"}
         field: {type: string, description: only with UNKNOWN_FIELD}
+        needs:
+          description: only with CONSENT_NEEDED
+          type: array
+          items:
+            type: object
+            required: [allow, reason]
+            properties:
+              allow: {$ref: "#/components/schemas/Consent"}
+              reason: {type: string, description: a sentence for the user}
+            additionalProperties: false
         error: {type: object, description: "only below `/iceberg`: the error in the form of Iceberg"}
         partition_id: {type: integer, format: int32, description: "only from the check of a `condition`, with `offset`"}
         offset: {type: integer, format: int64}
@@ -3989,6 +4013,10 @@ components:
           description: the new number of partitions; higher than the current one, and at most 1,000
           type: integer
           format: int32
+        allow: {$ref: "#/components/schemas/Allow"}
+        validate_only:
+          description: true to check the request without adding a partition
+          type: [boolean, "null"]
       additionalProperties: false
     Topic:
       type: object
@@ -4834,6 +4862,9 @@ components:
         validate_only:
           description: true to check the request without changing a config
           type: [boolean, "null"]
+        allow:
+          description: only for a topic
+          $ref: "#/components/schemas/Allow"
       additionalProperties: false
     Payload:
       description: |

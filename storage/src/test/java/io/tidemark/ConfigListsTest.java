@@ -44,7 +44,8 @@ final class ConfigListsTest {
     void manualNamesTheTopicConfigsThatDeleteData() throws IOException {
         assertThat(find("`([a-z]+\\.[a-z.]+)`", section("Configs that delete data")))
                 .as("%s; CONTRIBUTING.md names the other places that must know such a config", MANUAL)
-                .containsExactlyInAnyOrderElementsOf(with(Effect.LOWERING_DELETES_DATA));
+                .containsExactlyInAnyOrderElementsOf(names(TopicConfigKeys.all().stream()
+                        .filter(key -> key.effect() != Effect.NONE && key.effect() != Effect.OTHER)));
     }
 
     @Test

@@ -35,7 +35,7 @@ final class GroupConfigRoutes {
 
     private ApiReply alter(ApiRequest request) {
         GroupId group = group(request);
-        TopicRequestJson.Alteration alteration = TopicRequestJson.readChanges(request.text());
+        TopicRequestJson.Alteration alteration = TopicRequestJson.readGroupChanges(request.text());
         List<TopicConfigChange> changes = alteration.changes();
         GroupConfig.deadLetterTopicIn(changes)
                 .ifPresent(

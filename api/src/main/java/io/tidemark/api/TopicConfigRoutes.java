@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.ErrorTextShortener;
@@ -10,10 +11,12 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** HTTP operations that read and change the configs of a topic. */
 final class TopicConfigRoutes {
@@ -59,12 +62,26 @@ final class TopicConfigRoutes {
     }
 
     private ApiReply alter(ApiRequest request) {
-        TopicRequestJson.Alteration alteration = TopicRequestJson.readChanges(request.text());
-        if (!alteration.validateOnly()) {
-            return change(request, alteration.changes());
+        TopicRequestJson.Alteration alteration = TopicRequestJson.readTopicChanges(request.text());
+        List<TopicConfigChange> changes = alteration.changes();
+        Function<Topic, ResultOrError<List<TopicConfigChange>>> judged =
+                topic -> topic.config().altered(changes).map(after -> {
+                    alteration
+                            .allowed()
+                            .ifPresent(allowed ->
+                                    new TopicChangeJudge(service.tidemark(), topic, allowed).checkConfigs(after));
+                    return changes;
+                });
+        TopicAdmin topics = service.tidemark().topics();
+        if (alteration.validateOnly()) {
+            request.changesNothing();
+            HttpErrorConverter.valueOf(topics.validateConfigs(request.topic(), changes)
+                    .then(valid -> topics.describe(request.topic()))
+                    .then(judged));
+        } else {
+            request.describeChange(logged(changes));
+            HttpErrorConverter.valueOf(topics.alterConfigs(request.topic(), judged));
         }
-        request.changesNothing();
-        HttpErrorConverter.valueOf(service.tidemark().topics().validateConfigs(request.topic(), alteration.changes()));
         return ApiReply.noContent();
     }
 

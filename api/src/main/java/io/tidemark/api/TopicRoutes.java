@@ -24,6 +24,7 @@ import io.tidemark.topic.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -123,9 +124,17 @@ final class TopicRoutes {
     }
 
     private ApiReply updateTopic(ApiRequest request) {
-        int count = TopicRequestJson.readPartitionsCount(request.text());
-        request.describeChange(Change.of("partitions", count));
-        Topic topic = HttpErrorConverter.valueOf(service.tidemark().topics().grow(request.topic(), count, false));
+        TopicRequestJson.Growth growth = TopicRequestJson.readGrowth(request.text());
+        int count = growth.partitionCount();
+        if (growth.validateOnly()) {
+            request.changesNothing();
+        } else {
+            request.describeChange(Change.of("partitions", count));
+        }
+        Consumer<Topic> judge = before -> growth.allowed()
+                .ifPresent(allowed -> new TopicChangeJudge(service.tidemark(), before, allowed).checkPartitions(count));
+        Topic topic = HttpErrorConverter.valueOf(
+                service.tidemark().topics().grow(request.topic(), count, growth.validateOnly(), judge));
         return ApiReply.json(200, resources.topic(topic));
     }
 

@@ -159,12 +159,14 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
     private void printNextSteps(Topic topic, RescueFile file) throws StartupException {
         Map<String, String> configs = new TreeMap<>(topic.config().defaults());
         configs.putAll(topic.config().overrides());
+        // The new topic can have another default.
+        configs.put(
+                "retention.ms",
+                topic.config().described("retention.ms").orElseThrow().value());
         text.say(
                 "topic",
-                RepairText.count(topic.partitionCount(), "partition") + ", and "
-                        + (configs.isEmpty()
-                                ? "only default configs"
-                                : "the configs " + RestoreText.shell(pairs(configs))));
+                RepairText.count(topic.partitionCount(), "partition") + ", and the configs "
+                        + RestoreText.shell(pairs(configs)));
         String target = chooseTarget(topic);
         text.say("next", "1. Load the file. Give each command the --url of your deployment. Stop if one fails.");
         text.command(onTopic("topics create --partitions " + topic.partitionCount(), target, pairs(DURING_LOAD)));
@@ -177,7 +179,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                 .filter(name -> !configs.containsKey(name))
                 .map(name -> " --reset " + name)
                 .collect(Collectors.joining());
-        text.command(onTopic("topics configure" + resets, target, pairs(configs)));
+        text.command(onTopic("topics configure --yes" + resets, target, pairs(configs)));
         text.say("", "3. Only if the load has succeeded, delete the restored table, and resume maintenance.");
         text.command(text.aws("delete-table", table));
         text.command(text.resumption(live.tableInUse()));

@@ -140,7 +140,7 @@ final class HabitsIT {
     void configTakesAUnit(String line, String name, String typed, String stored) {
         result("topics create sized");
 
-        run(line + " " + name + "=" + typed);
+        run(line + " " + name + "=" + typed + (line.startsWith("topics") ? " --yes" : ""));
 
         assertThat(run(line.replace("topics configure", "topics describe --all") + " --format table"))
                 .containsPattern("\n" + name + " +" + stored + " ");

@@ -560,7 +560,11 @@ class RestoreCommandIT {
         assertPrintedCommandsLoad(rescued, "odd", 1);
         // A record can be older than a lower limit, so the load must not depend on the limit of the topic.
         assertThat(rescued.out())
-                .containsSubsequence("max.message.bytes=2147483647", "topics configure", "max.message.bytes=3000000");
+                .containsSubsequence(
+                        "max.message.bytes=2147483647",
+                        "topics configure --yes",
+                        "max.message.bytes=3000000 ",
+                        "retention.ms=604800000");
     }
 
     @Test

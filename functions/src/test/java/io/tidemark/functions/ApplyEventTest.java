@@ -125,16 +125,34 @@ final class ApplyEventTest {
             'configs':{'retention.bytes':0}              | lower_retention
             'configs':{'tidemark.table.retention.ms':86400000} | lower_retention
             'configs':{'tidemark.table.max.hold.ms':0}   | lower_retention
-            'configs':{'delete.retention.ms':0}          | lower_retention
             'configs':{'cleanup.policy':'delete,compact'} | other_cleanup_policy
             """)
     void riskyChangeNeedsItsConsent(String fields, String consent) {
-        apply(ORDERS);
+        apply("'orders':{'configs':{'tidemark.table.enable':true,'retention.bytes':9}}");
 
         assertThatThrownBy(() -> apply("'orders':{" + fields + "}")).hasMessageContaining(consent);
         assertThat(apply("'orders':{'allow':['" + consent + "']," + fields + "}"))
                 .hasSize(1);
         assertThat(apply("'orders':{" + fields + "}")).isEmpty();
+    }
+
+    @Test
+    void consentIsJudgedAgainWithTheChange() {
+        apply("'orders':{'configs':{'retention.ms':5}}");
+        ApplyPlan plan = plan("'orders':{'configs':{'retention.ms':7}}", "", 0);
+        http("PUT", "orders/configs/retention.ms", "{'value':'9'}");
+
+        assertThatThrownBy(() -> plan.run(line -> {})).hasMessageContaining("9 -> 7", "lower_retention");
+    }
+
+    @Test
+    void newTopicKeepsItsRecordsAndAnExistingOneItsRetention() {
+        log.create("old", 1, Map.of());
+
+        apply("'old':{'configs':{'segment.ms':5}},'new':{}");
+
+        assertThat(get("old/configs/retention.ms").path("value").asText()).isEqualTo("604800000");
+        assertThat(get("new/configs/retention.ms").path("value").asText()).isEqualTo("-1");
     }
 
     @Test
@@ -327,18 +345,23 @@ final class ApplyEventTest {
     }
 
     private ApplyPlan planOfNewQueue(String failingPaths, int status) {
+        return plan("'t':{'queues':{'q':{'start':'latest'}}}", failingPaths, status);
+    }
+
+    private ApplyPlan plan(String topics, String failingPaths, int status) {
         ClusterApi api = (method, path, body) -> {
             JsonNode answer = path.matches(failingPaths)
                     ? StrictJsonMapper.object().put("error_code", status)
                     : send(method, path, body.toString());
             if (answer.has("error_code")) {
-                throw new HttpErrorException(
-                        new HttpError(answer.path("error_code").asInt(), "No."));
+                throw new HttpErrorException(new HttpError(
+                        answer.path("error_code").asInt(),
+                        answer.path("message").asText("No.")));
             }
             return answer;
         };
         return ApplyPlan.of(
-                StrictJsonMapper.read(json("{'topics':{'t':{'queues':{'q':{'start':'latest'}}}}}")),
+                StrictJsonMapper.read(json("{'topics':{" + topics + "}}")),
                 api,
                 function -> Optional.empty(),
                 Runnable::run);

@@ -63,6 +63,24 @@ final class TopicDefaultsIT {
     }
 
     @Test
+    void withoutAnOptionOnlyKafkasPortGivesSevenDays() throws Exception {
+        try (LocalServer server = LocalServer.start(options());
+                Admin admin = admin(server)) {
+            new HttpApiClient(server.url()).post("/topics", "{\"topic_name\":\"http\"}");
+            admin.createTopics(List.of(new NewTopic("kafka", 1, (short) 1)))
+                    .all()
+                    .get();
+
+            assertThat(config(admin, ConfigResource.Type.TOPIC, "http", "retention.ms")
+                            .value())
+                    .isEqualTo("-1");
+            assertThat(config(admin, ConfigResource.Type.TOPIC, "kafka", "retention.ms")
+                            .value())
+                    .isEqualTo("604800000");
+        }
+    }
+
+    @Test
     void synonymOverHttpIsTheDefaultOfTheTopic() throws Exception {
         try (LocalServer server =
                 LocalServer.start(options().withTopicDefaults(new TopicDefaults(1, Map.of("retention.ms", YEAR_MS))))) {

@@ -21,6 +21,7 @@ import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Adds partitions to a topic. Thread-safe.
@@ -55,13 +56,14 @@ final class PartitionCreator {
      *
      * @param validateOnly if true, only checks whether the request is valid
      */
-    ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly) {
+    ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly, Consumer<Topic> guard) {
         for (int i = 0; i < MAX_TRIES; i++) {
             ResultOrError<TopicItem> found = topics.findLive(name).then(item -> checked(item, partitionCount));
             if (found instanceof ResultOrError.Failure<TopicItem> refused) {
                 return ResultOrError.failure(refused.details());
             }
             TopicItem item = ((ResultOrError.Success<TopicItem>) found).value();
+            guard.accept(item.topic());
             Topic grown = item.topic().withPartitions(partitionCount);
             if (validateOnly || grow(item, grown)) {
                 return ResultOrError.of(grown);

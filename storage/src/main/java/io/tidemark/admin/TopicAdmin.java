@@ -16,6 +16,7 @@ import io.tidemark.topic.TopicName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -113,7 +114,13 @@ public final class TopicAdmin {
      *     REQUEST_TIMED_OUT
      */
     public ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly) {
-        ResultOrError<Topic> answer = changeable(name).then(valid -> growth.grow(valid, partitionCount, validateOnly));
+        return grow(name, partitionCount, validateOnly, before -> {});
+    }
+
+    /** @param guard sees the topic before it grows, and can throw. It is called again if the topic changes first. */
+    public ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly, Consumer<Topic> guard) {
+        ResultOrError<Topic> answer =
+                changeable(name).then(valid -> growth.grow(valid, partitionCount, validateOnly, guard));
         cache.forget(name);
         return answer;
     }

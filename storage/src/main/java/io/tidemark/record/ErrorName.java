@@ -12,6 +12,9 @@ public enum ErrorName {
     IDEMPOTENCY_KEY_HAS_RECORDS,
     /** A stored batch is damaged, or its object is missing. The other partitions can be read. */
     PARTITION_DAMAGED,
+    /** A change can delete data or move keys, and the request's list {@code allow} does not agree to that. */
+    CONSENT_NEEDED,
+    COMPACTED_TOPIC_HAS_RECORDS,
     /** A page token is damaged, or does not fit the topic, the query or the log. The read must begin again. */
     PAGE_TOKEN_REFUSED
 }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The configs of a topic. A value that was set for this topic is called an override. Configs without an override have
- * their default value: the one from {@link TopicDefaults} when the topic was created, or else Kafka's. Immutable. Two
+ * their default value: the one that was stored when the topic was created, or else Kafka's. Immutable. Two
  * objects are equal if their overrides and defaults have the same text.
  *
  * <p>Kafka's class for this is {@code org.apache.kafka.storage.internals.log.LogConfig}.

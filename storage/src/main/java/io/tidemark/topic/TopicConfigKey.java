@@ -11,12 +11,18 @@ import java.util.Optional;
 public record TopicConfigKey(
         String name, ConfigType type, String defaultValue, Effect effect, Optional<String> description) {
 
-    /** What a config does. */
+    /**
+     * What a config does. Each effect but the first and the last is that of a limit: a lower value can delete data, and
+     * so needs consent. A value below 0 means no limit.
+     */
     public enum Effect {
         /** It is about files, replicas, leaders or flushes. Clients can set it, so that tools for Kafka work. */
         NONE,
-        /** It is a number whose lowering can delete data, so {@code apply} asks for consent. Below 0 means no limit. */
-        LOWERING_DELETES_DATA,
+        EXPIRES_RECORDS,
+        DELAYS_COMPACTION,
+        EXPIRES_TOMBSTONES,
+        HOLDS_FOR_TABLE,
+        EXPIRES_ROWS,
         OTHER
     }
 

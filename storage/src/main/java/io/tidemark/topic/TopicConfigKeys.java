@@ -39,7 +39,7 @@ public final class TopicConfigKeys {
     static final TopicConfigKey COMPRESSION_ZSTD_LEVEL =
             active("compression.zstd.level", new WholeNumber(-131_072, 22), "3");
     static final TopicConfigKey DELETE_RETENTION_MS =
-            retention("delete.retention.ms", WholeNumber.int64(0), "86400000");
+            limit("delete.retention.ms", WholeNumber.int64(0), "86400000", Effect.EXPIRES_TOMBSTONES);
     static final TopicConfigKey MAX_COMPACTION_LAG_MS =
             active("max.compaction.lag.ms", WholeNumber.int64(1), Long.toString(Long.MAX_VALUE));
     static final TopicConfigKey MAX_MESSAGE_BYTES = active("max.message.bytes", WholeNumber.int32(0), "1048588");
@@ -52,11 +52,14 @@ public final class TopicConfigKeys {
             new Choice(List.of(TimestampType.CREATE_TIME.configValue(), TimestampType.LOG_APPEND_TIME.configValue())),
             TimestampType.CREATE_TIME.configValue());
     static final TopicConfigKey MIN_CLEANABLE_DIRTY_RATIO = active("min.cleanable.dirty.ratio", new Ratio(), "0.5");
-    static final TopicConfigKey MIN_COMPACTION_LAG_MS = retention("min.compaction.lag.ms", WholeNumber.int64(0), "0");
+    static final TopicConfigKey MIN_COMPACTION_LAG_MS =
+            limit("min.compaction.lag.ms", WholeNumber.int64(0), "0", Effect.DELAYS_COMPACTION);
     /** Any negative value means "no limit", as in Kafka. */
-    static final TopicConfigKey RETENTION_BYTES = retention("retention.bytes", WholeNumber.int64(Long.MIN_VALUE), "-1");
+    static final TopicConfigKey RETENTION_BYTES =
+            limit("retention.bytes", WholeNumber.int64(Long.MIN_VALUE), "-1", Effect.EXPIRES_RECORDS);
 
-    static final TopicConfigKey RETENTION_MS = retention("retention.ms", WholeNumber.int64(-1), "604800000");
+    static final TopicConfigKey RETENTION_MS =
+            limit("retention.ms", WholeNumber.int64(-1), "604800000", Effect.EXPIRES_RECORDS);
     static final TopicConfigKey SEGMENT_BYTES = active("segment.bytes", WholeNumber.int32(1_048_576), "1073741824");
     static final TopicConfigKey SEGMENT_MS = active("segment.ms", WholeNumber.int64(1), "604800000");
     /**
@@ -108,13 +111,13 @@ public final class TopicConfigKeys {
             TopicConfig.TABLE_MAX_HOLD_MS,
             WholeNumber.int64(-1),
             "604800000",
-            Effect.LOWERING_DELETES_DATA,
+            Effect.HOLDS_FOR_TABLE,
             Optional.of("How long retention and compaction wait for the table. 0 never waits, and -1 means no limit."));
     static final TopicConfigKey TABLE_RETENTION_MS = define(
             TopicConfig.TABLE_RETENTION_MS,
             WholeNumber.int64(-1),
             "-1",
-            Effect.LOWERING_DELETES_DATA,
+            Effect.EXPIRES_ROWS,
             Optional.of("The table's rows expire at this age. -1 keeps them."));
 
     private TopicConfigKeys() {}
@@ -141,8 +144,8 @@ public final class TopicConfigKeys {
         return define(name, type, defaultValue, Effect.OTHER, Optional.empty());
     }
 
-    private static TopicConfigKey retention(String name, WholeNumber type, String defaultValue) {
-        return define(name, type, defaultValue, Effect.LOWERING_DELETES_DATA, Optional.empty());
+    private static TopicConfigKey limit(String name, WholeNumber type, String defaultValue, Effect effect) {
+        return define(name, type, defaultValue, effect, Optional.empty());
     }
 
     private static TopicConfigKey ignored(String name, ConfigType type, String defaultValue) {

@@ -24,13 +24,13 @@ import java.util.stream.Stream;
  * requests that are left. Methods throw an {@link HttpErrorException} that names the entry.
  */
 public final class ApplyPlan {
+    /** The API can judge more partitions only from the configs that a topic has already. */
+    public static final String COMPACTION_WITH_GROWTH =
+            "A compacted topic cannot get more partitions if it has records. Change cleanup.policy in a step of its own.";
+
     private static final int REQUESTS_AT_ONCE = 16;
 
     private final ClusterApi api;
-    public static final String MOVED_KEYS =
-            "more partitions move the keys. A subscription or a reader that is behind can"
-                    + " get the newer records of a key before its older ones, and compaction keeps an old value in its old partition.";
-
     private final ClusterView view;
     private final List<Entry> topics;
     private final List<String> warnings = new ArrayList<>();

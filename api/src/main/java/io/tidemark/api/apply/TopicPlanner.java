@@ -7,27 +7,20 @@ import io.tidemark.api.apply.ApplyPlan.Phase;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.Consent;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
-import io.tidemark.topic.TopicConfigKey.Effect;
-import io.tidemark.topic.TopicConfigKeys;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Plans the partitions and configs of topics. */
 final class TopicPlanner {
-    private static final String LOWER_RETENTION = "lower_retention";
-    private static final String OTHER_POLICY = "other_cleanup_policy";
-    private static final String MORE_PARTITIONS = "more_partitions";
-    private static final List<String> CONSENTS = List.of(LOWER_RETENTION, OTHER_POLICY, MORE_PARTITIONS);
-
     private final ClusterApi api;
     private final ApplyPlan plan;
     private final Set<String> names = new HashSet<>();
@@ -42,9 +35,7 @@ final class TopicPlanner {
         if (!names.add(topic.name().replace('.', '_'))) {
             throw topic.refused("another declared name differs only in '.' and '_'. Rename one.");
         }
-        if (!CONSENTS.containsAll(consents(topic))) {
-            throw topic.refused("allow can only have " + String.join(", ", CONSENTS) + ".");
-        }
+        Consent.allowedIn(topic.fields()); // a wrong word is refused before it matters
         Optional<Long> wanted = topic.fields().number("partitions", 1, NewTopic.MAX_PARTITIONS);
         Map<String, String> configs = new TreeMap<>();
         topic.map("configs").forEach((name, value) -> {
@@ -57,10 +48,11 @@ final class TopicPlanner {
             create(topic, wanted, configs);
             return;
         }
+        Optional<Long> growth = wanted.filter(count -> count != partitions);
         if (!configs.isEmpty()) {
-            configure(topic, configs);
+            configure(topic, configs, growth.isPresent());
         }
-        wanted.filter(count -> count != partitions).ifPresent(count -> grow(topic, partitions, count));
+        growth.ifPresent(count -> grow(topic, partitions, count));
     }
 
     private void create(Entry topic, Optional<Long> partitions, Map<String, String> configs) {
@@ -83,7 +75,7 @@ final class TopicPlanner {
         return topic.name().startsWith("dlq.") || topic.name().endsWith(".dead");
     }
 
-    private void configure(Entry topic, Map<String, String> configs) {
+    private void configure(Entry topic, Map<String, String> configs, boolean grows) {
         Map<String, String> listed = new HashMap<>();
         for (JsonNode config : api.list(topic.path() + "/configs")) {
             listed.put(config.path("name").asText(), config.path("value").asText());
@@ -93,23 +85,14 @@ final class TopicPlanner {
                 .map(config -> TopicConfigChange.set(config.getKey(), config.getValue()))
                 .toList()));
         configs.keySet().removeIf(name -> value(before, name).equals(value(after, name)));
-        List<String> changes = new ArrayList<>();
-        for (String name : configs.keySet()) {
-            String change = name + " " + value(before, name) + " -> " + value(after, name);
-            Effect effect = TopicConfigKeys.find(name).orElseThrow().effect();
-            if (effect == Effect.LOWERING_DELETES_DATA && limit(after, name) < limit(before, name)) {
-                requireConsent(topic, LOWER_RETENTION, change + " can delete data");
-            }
-            if (name.equals("cleanup.policy") && !before.cleanupPolicy().equals(after.cleanupPolicy())) {
-                requireConsent(topic, OTHER_POLICY, change + " can delete data");
-            }
-            changes.add(change);
+        if (grows && after.isCompacted() && !before.isCompacted()) {
+            throw topic.refused(ApplyPlan.COMPACTION_WITH_GROWTH);
         }
-        if (!changes.isEmpty()) {
-            String path = topic.path() + "/configs:alter";
-            ObjectNode body = ApplyPlan.withConfigs("data", configs);
-            api.send("POST", path, body.deepCopy().put("validate_only", true));
-            plan.add(Phase.TOPIC, topic, String.join(", ", changes), "POST", path, body);
+        if (!configs.isEmpty()) {
+            String change = configs.keySet().stream()
+                    .map(name -> name + " " + value(before, name) + " -> " + value(after, name))
+                    .collect(Collectors.joining(", "));
+            addJudged(topic, change, "POST", topic.path() + "/configs:alter", ApplyPlan.withConfigs("data", configs));
         }
     }
 
@@ -118,31 +101,18 @@ final class TopicPlanner {
             throw topic.refused(
                     "it has " + partitions + " partitions, and cannot get fewer. Declare that number, or none.");
         }
-        String change = "partitions " + partitions + " -> " + wanted;
-        requireConsent(topic, MORE_PARTITIONS, change + " sends keys to other partitions, and cannot be undone");
-        plan.warn(topic, ApplyPlan.MOVED_KEYS);
         ObjectNode body = StrictJsonMapper.object().put("partitions_count", wanted);
-        plan.add(Phase.TOPIC, topic, change, "PATCH", topic.path(), body);
+        addJudged(topic, "partitions " + partitions + " -> " + wanted, "PATCH", topic.path(), body);
+    }
+
+    /** The API judges the consent now, so that a refusal comes before the first change, and again with the change. */
+    private void addJudged(Entry topic, String change, String method, String path, ObjectNode body) {
+        body.set("allow", topic.fields().value("allow").orElseGet(body::arrayNode));
+        api.send(method, path, body.deepCopy().put("validate_only", true));
+        plan.add(Phase.TOPIC, topic, change, method, path, body);
     }
 
     private static String value(TopicConfig config, String name) {
         return config.described(name).orElseThrow().value();
-    }
-
-    private static long limit(TopicConfig config, String name) {
-        long limit = Long.parseLong(value(config, name));
-        return limit < 0 ? Long.MAX_VALUE : limit;
-    }
-
-    private static void requireConsent(Entry topic, String consent, String risk) {
-        if (!consents(topic).contains(consent)) {
-            throw topic.refused(risk + ". To agree, add " + consent + " to the topic's list allow.");
-        }
-    }
-
-    private static List<String> consents(Entry topic) {
-        return topic.fields().list("allow", CONSENTS.size()).stream()
-                .map(JsonNode::asText)
-                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.api.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.record.KafkaErrorDetails;
@@ -15,14 +16,14 @@ import java.util.TreeMap;
  *     the code 409.
  * @param message what was wrong, what was expected and what to do
  * @param refusal Kafka's error; absent if Kafka has no error for this problem
- * @param fields further fields of the JSON
+ * @param fields further fields of the JSON, each a text or a {@link JsonNode}
  */
 public record HttpError(
         int errorCode,
         String message,
         Optional<KafkaErrorDetails> refusal,
         Map<String, String> headers,
-        Map<String, String> fields) {
+        Map<String, ?> fields) {
     public static final HttpError NOTHING_AT_PATH = new HttpError(40404, "There is nothing at this path.");
 
     public static final HttpError NO_GROUPS = new HttpError(
@@ -64,7 +65,8 @@ public record HttpError(
      */
     public ObjectNode toJson() {
         ObjectNode json = StrictJsonMapper.object().put("error_code", errorCode).put("message", message);
-        fields.forEach(json::put);
+        fields.forEach(
+                (name, value) -> json.set(name, value instanceof JsonNode node ? node : json.textNode((String) value)));
         refusal.ifPresent(refused -> {
             json.put("kafka_error", refused.error().name());
             json.put("kafka_error_code", refused.error().code());

@@ -30,8 +30,12 @@ public final class TopicRequestJson {
      * A request to change several configs.
      *
      * @param validateOnly if true, the request is only checked, and nothing is changed
+     * @param allowed empty if the change needs no consent, because the request has no list {@code allow}
      */
-    public record Alteration(List<TopicConfigChange> changes, boolean validateOnly) {}
+    public record Alteration(List<TopicConfigChange> changes, boolean validateOnly, Optional<Set<Consent>> allowed) {}
+
+    /** A request to add partitions. The other components are those of an {@link Alteration}. */
+    public record Growth(int partitionCount, boolean validateOnly, Optional<Set<Consent>> allowed) {}
 
     /** Reads a request to create a topic. */
     public static Creation readCreation(String text) {
@@ -57,7 +61,10 @@ public final class TopicRequestJson {
                 throw config.invalid("name", "is the same as in an earlier config");
             }
         }
-        NewTopic topic = withAssignments(new NewTopic(name, partitionsCount(body), configs, replicationFactor), body);
+        NewTopic topic = withAssignments(
+                new NewTopic(
+                        name, partitionsCount(body), configs, replicationFactor, /* keepsRecordsByDefault= */ true),
+                body);
         return new Creation(topic, body.flag("validate_only").orElse(false));
     }
 
@@ -92,13 +99,17 @@ public final class TopicRequestJson {
                 topic.name(),
                 Optional.of(partitions.size()),
                 topic.configs(),
-                replicas.stream().findFirst());
+                replicas.stream().findFirst(),
+                topic.keepsRecordsByDefault());
     }
 
-    /** Reads the body of a request that adds partitions, and returns the new number of partitions. */
-    public static int readPartitionsCount(String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("partitions_count"));
-        return body.required("partitions_count", partitionsCount(body));
+    public static Growth readGrowth(String text) {
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body", StrictJsonMapper.read(text), List.of("partitions_count", "validate_only", "allow"));
+        return new Growth(
+                body.required("partitions_count", partitionsCount(body)),
+                body.flag("validate_only").orElse(false),
+                Consent.allowedIn(body));
     }
 
     private static Optional<Integer> partitionsCount(JsonFieldReader body) {
@@ -112,9 +123,16 @@ public final class TopicRequestJson {
         return TopicConfigChange.set(name, body.required("value", body.text("value")));
     }
 
-    public static Alteration readChanges(String text) {
-        JsonFieldReader body =
-                JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("data", "validate_only"));
+    public static Alteration readTopicChanges(String text) {
+        return readChanges(text, List.of("data", "validate_only", "allow"));
+    }
+
+    public static Alteration readGroupChanges(String text) {
+        return readChanges(text, List.of("data", "validate_only"));
+    }
+
+    private static Alteration readChanges(String text, List<String> known) {
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), known);
         body.required("data", body.value("data"));
         List<TopicConfigChange> changes = new ArrayList<>();
         for (JsonNode node : body.list("data", HttpLimits.MAX_CONFIGS)) {
@@ -129,6 +147,6 @@ public final class TopicRequestJson {
                 throw change.invalid("value", "is not allowed with the operation DELETE");
             }
         }
-        return new Alteration(changes, body.flag("validate_only").orElse(false));
+        return new Alteration(changes, body.flag("validate_only").orElse(false), Consent.allowedIn(body));
     }
 }

@@ -170,7 +170,7 @@ abstract class AdminHandlerTest {
             {"data":[{"name":"retention.ms","operation":"DELETE"},
                      {"name":"cleanup.policy","value":"compact"}]}\
             """).status()).isEqualTo(204);
-        assertThat(value("retention.ms")).isEqualTo("604800000");
+        assertThat(value("retention.ms")).isEqualTo("-1");
         assertThat(value("cleanup.policy")).isEqualTo("compact");
 
         HttpAnswer rejected = api.post(alter, """

@@ -11,6 +11,9 @@ public abstract class ApiSuite {
     class ConditionalWrites extends ConditionalWriteRoutesTest {}
 
     @Nested
+    class Consents extends ConsentTest {}
+
+    @Nested
     class FirstPage extends FirstPageTest {}
 
     @Nested

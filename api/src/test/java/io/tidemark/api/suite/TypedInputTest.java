@@ -31,7 +31,8 @@ abstract class TypedInputTest {
 
     @BeforeEach
     void createTopic() {
-        api.post(TOPICS, "{\"topic_name\":\"orders\"}");
+        api.post(TOPICS, """
+            {"topic_name":"orders","configs":[{"name":"retention.ms","value":"604800000"}]}""");
     }
 
     @ParameterizedTest

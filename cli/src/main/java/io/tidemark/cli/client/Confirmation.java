@@ -28,6 +28,14 @@ public final class Confirmation {
         }
     }
 
+    /** Asks on a terminal. A script fails at once, and its input is not read. */
+    public void requireConsent(String risk, String question) {
+        if (!yes && !Terminal.givesInput()) {
+            throw new CommandFailure(risk + " Nothing was changed. A script needs --yes.");
+        }
+        requireAlways(() -> risk + " " + question, "Nothing was changed.");
+    }
+
     /** Also asks in a script. The end of the input means no. */
     public void requireAlways(Supplier<String> question) {
         requireAlways(question, "Nothing was deleted.");

@@ -98,7 +98,7 @@ public final class ApplyCommand implements Runnable {
         return (method, path, body) -> {
             ApiCall call = method.equals("GET") ? ApiCall.get(path) : ApiCall.json(method, path, body);
             // After a lost answer, these two would be refused the second time.
-            boolean isOnce = method.equals("PATCH") || (path.equals("/topics") && !body.has("validate_only"));
+            boolean isOnce = (method.equals("PATCH") || path.equals("/topics")) && !body.has("validate_only");
             try {
                 return api.json(isOnce ? call : call.repeatable());
             } catch (CommandFailure e) {

@@ -23,16 +23,16 @@ record ConfigChanges(Map<String, String> values, List<String> resets) {
         return values.isEmpty() && resets.isEmpty();
     }
 
-    boolean names(String config) {
-        return values.containsKey(config) || resets.contains(config);
+    /** Returns the call that changes the topic or the group with this path, without a check of consent. */
+    ApiCall callFor(String path) {
+        return ApiCall.json("POST", path + "/configs:alter", body()).repeatable();
     }
 
-    /** Returns the call that changes the topic or the group with this path. */
-    ApiCall callFor(String path) {
+    ObjectNode body() {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         ArrayNode changes = body.putArray("data");
         values.forEach((name, value) -> changes.addObject().put("name", name).put("value", value));
         resets.forEach(name -> changes.addObject().put("name", name).put("operation", "DELETE"));
-        return ApiCall.json("POST", path + "/configs:alter", body).repeatable();
+        return body;
     }
 }

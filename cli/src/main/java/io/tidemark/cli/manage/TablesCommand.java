@@ -1,11 +1,10 @@
 package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.input.DurationConverter;
@@ -110,16 +109,21 @@ public final class TablesCommand implements Runnable {
         if (fromSchema) {
             configs.put(TopicConfig.TABLE_SCHEMA, "true");
         }
-        configure(connection.connect(), topic, configs);
+        connection.connect().bytes(new ConfigChanges(configs, List.of()).callFor(ApiCall.topicPath(topic)));
         listing.say("Enabled the table of " + topic + ". The next run copies its records.");
     }
 
-    @Command(description = "stop copying, and keep the rows")
-    void pause(@Parameters(paramLabel = "TOPIC") String topic) {
+    @Command(
+            description =
+                    "stop copying, and keep the rows; asks if retention or compaction can then delete records that the table lacks")
+    void pause(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
         api.json(ApiCall.get(path(topic))); // fails if there is no table
-        configure(api, topic, Map.of(TopicConfig.TABLE_ENABLE, "false"));
-        listing.say("Paused the table of " + topic + ".");
+        new ConsentedChanges(api, topic)
+                .configure(
+                        new ConfigChanges(Map.of(TopicConfig.TABLE_ENABLE, "false"), List.of()),
+                        () -> listing.say("Paused the table of " + topic + "."))
+                .run(confirmation);
     }
 
     @Command(name = "wait", description = "wait until a table has the records that its topic has now")
@@ -210,17 +214,10 @@ public final class TablesCommand implements Runnable {
     }
 
     @Command(description = "delete a table with all its rows; the topic and its configs stay")
-    void drop(@Parameters(paramLabel = "TOPIC") String topic) {
+    void drop(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
+        confirmation.require(() -> "Delete the table of " + topic + " with all its rows?");
         connection.connect().bytes(ApiCall.delete(path(topic)));
         listing.say("Dropped the table of " + topic + ". The next run deletes its files.");
-    }
-
-    private static void configure(ApiClient api, String topic, Map<String, String> configs) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        configs.forEach((name, value) ->
-                body.withArray("data").addObject().put("name", name).put("value", value));
-        api.bytes(ApiCall.json("POST", ApiCall.topicPath(topic) + "/configs:alter", body)
-                .repeatable());
     }
 
     private static String path(String topic) {

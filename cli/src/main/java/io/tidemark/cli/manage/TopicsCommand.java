@@ -121,7 +121,9 @@ public final class TopicsCommand implements Runnable {
         listing.say("Created the topic " + topic + ".");
     }
 
-    @Command(description = "change the configs of a topic, or add partitions")
+    @Command(
+            description =
+                    "change the configs of a topic, or add partitions; if that can delete data or move keys, it asks, and a script needs --yes")
     void configure(
             @Parameters(index = "0", paramLabel = "TOPIC") String topic,
             @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
@@ -132,26 +134,26 @@ public final class TopicsCommand implements Runnable {
                             names = {"-p", "--partitions"},
                             paramLabel = "N",
                             description = "the new, higher number of partitions; keys then go to other partitions")
-                    Optional<Integer> partitions) {
+                    Optional<Integer> partitions,
+            @Mixin Confirmation confirmation) {
         ConfigChanges changes = ConfigChanges.of(configs, resets, listing);
         if (changes.isEmpty() && partitions.isEmpty()) {
             throw new CommandFailure("Give a config such as retention.ms=-1, --reset or --partitions.");
         }
-        ApiClient api = connection.connect();
+        if (partitions.isPresent()
+                && changes.values().getOrDefault("cleanup.policy", "").contains("compact")) {
+            throw new CommandFailure(ApplyPlan.COMPACTION_WITH_GROWTH);
+        }
+        ConsentedChanges consented = new ConsentedChanges(connection.connect(), topic);
         if (!changes.isEmpty()) {
-            List<String> warnings = CleanupWarnings.of(api, topic, changes);
-            api.bytes(changes.callFor(ApiCall.topicPath(topic)));
-            listing.say("Changed the configs of " + topic + ".");
-            warnings.forEach(listing::warn);
+            consented.configure(changes, () -> listing.say("Changed the configs of " + topic + "."));
         }
-        if (partitions.isPresent()) {
-            api.bytes(ApiCall.json(
-                    "PATCH",
-                    ApiCall.topicPath(topic),
-                    JsonNodeFactory.instance.objectNode().put("partitions_count", partitions.get())));
-            listing.say("The topic " + topic + " has " + partitions.get() + " partitions.");
-            listing.warn(ApplyPlan.MOVED_KEYS);
-        }
+        partitions.ifPresent(count -> consented.add(
+                "PATCH",
+                "",
+                JsonNodeFactory.instance.objectNode().put("partitions_count", count),
+                () -> listing.say("The topic " + topic + " has " + count + " partitions.")));
+        consented.run(confirmation);
     }
 
     @Command(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ZoneOption;
@@ -108,7 +109,15 @@ final class TrimCommand implements Runnable {
         long kept = ranges.stream().mapToLong(PartitionRange::size).sum() - deleted;
         String amount = PartitionRange.count(deleted) + " of " + topic;
         if (!dryRun && deleted > 0) {
-            confirmation.require(() -> "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?");
+            String question = "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?";
+            if (isAheadOfTable(api, cuts)) {
+                confirmation.requireConsent(
+                        "The table has not copied all of these records. To keep their rows, first run: tidemark tables wait "
+                                + topic + ".",
+                        question);
+            } else {
+                confirmation.require(() -> question);
+            }
             delete(api, cuts);
         }
         topics.listing.print(
@@ -117,6 +126,25 @@ final class TrimCommand implements Runnable {
                 dryRun ? "Would delete " + amount + ". Nothing was changed." : "Deleted " + amount + ".");
         if (deleted > 0) {
             TopicLeftovers.table(topic, api).forEach(topics.listing::summarize);
+        }
+    }
+
+    private boolean isAheadOfTable(ApiClient api, List<Cut> cuts) {
+        try {
+            JsonNode table = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/table"));
+            return table.path("state").asText().equals("ACTIVE")
+                    && cuts.stream()
+                            .anyMatch(cut -> cut.records() > 0
+                                    && table.path("next_offsets")
+                                                    .path(cut.range().partition())
+                                                    .asLong()
+                                            < cut.before());
+        } catch (ApiRefusal e) {
+            // The topic has no table, or the caller may not see it.
+            if (e.status() == 404 || e.status() == 403) {
+                return false;
+            }
+            throw e;
         }
     }
 

@@ -445,7 +445,7 @@ class GrowingLogIT {
         rig.append(LOG, text(1, 4));
         rig.load(LOG);
         command("topics", "trim", rig.topic(), "--before-offset=4");
-        command("topics", "configure", rig.topic(), "--partitions=2", "retention.ms=86400000");
+        command("topics", "configure", rig.topic(), "--partitions=2", "retention.ms=86400000", "--yes");
         rig.append(LOG, "2026-01-01 a\n2026-01-01 b\n");
 
         assertThat(rig.load(LOG).err()).isEmpty();

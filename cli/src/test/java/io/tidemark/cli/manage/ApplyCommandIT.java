@@ -39,15 +39,17 @@ final class ApplyCommandIT {
     }
 
     @Test
-    void morePartitionsWarnThatKeysMoveAlsoInADryRun() throws IOException {
-        String file = "{'topics':{'growing':{'partitions':@,'allow':['more_partitions']}}}";
-        assertThat(apply(file.replace("@", "1"), false).err()).doesNotContain("move the keys");
+    void topicWithRecordsIsNotBothCompactedAndGrown() throws IOException {
+        String file = "{'topics':{'states':{@,'allow':['more_partitions','other_cleanup_policy']}}}";
+        String compact = "'configs':{'cleanup.policy':'compact'}";
+        apply(file.replace("@", "'partitions':1"), false);
+        CommandResult.of("write", "states", "v", "-k", "k", "--url=" + SERVER.url());
 
-        assertThat(apply(file.replace("@", "10"), true).err())
-                .contains("topics.growing: more partitions move the keys");
-        assertThat(apply(file.replace("@", "10"), false).err())
-                .contains("topics.growing: more partitions move the keys");
-        assertThat(apply(file.replace("@", "10"), false).err()).doesNotContain("move the keys");
+        assertThat(apply(file.replace("@", "'partitions':2," + compact), true).err())
+                .contains("topics.states: ", "in a step of its own");
+        assertThat(apply(file.replace("@", compact), false).status()).isZero();
+        assertThat(apply(file.replace("@", "'partitions':2"), true).err())
+                .contains("topics.states: The topic states is compacted and has records");
     }
 
     @Test

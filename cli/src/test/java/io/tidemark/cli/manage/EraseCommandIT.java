@@ -222,47 +222,6 @@ final class EraseCommandIT {
         assertThat(KeyCounts.otherSpacings(key)).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            compact        | cleanup.policy=delete         | true
-            compact,delete | --reset cleanup.policy        | true
-            compact        | cleanup.policy=delete,compact | false
-            compact        | retention.ms=1d               | false
-            delete         | cleanup.policy=delete         | false
-            """)
-    void configureWarnsIfItEndsCompaction(String policy, String change, boolean warns) {
-        run("", "topics create TOPIC cleanup.policy=" + policy);
-
-        String err = run("", "topics configure TOPIC " + change).err();
-
-        assertThat(err.contains("tombstones no longer erase") && err.contains("--history"))
-                .as(err)
-                .isEqualTo(warns);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            compact                                   | cleanup.policy=delete                      | retention.ms=-1
-            compact                                   | --reset cleanup.policy                     | retention.ms=-1
-            compact                                   | cleanup.policy=compact,delete              | retention.ms=-1
-            compact retention.ms=-1 retention.bytes=9 | cleanup.policy=delete                      | retention.bytes=-1
-            compact retention.ms=-1                   | cleanup.policy=delete                      |
-            compact                                   | cleanup.policy=delete retention.ms=30d     |
-            compact                                   | cleanup.policy=delete --reset retention.ms |
-            compact,delete                            | cleanup.policy=delete                      |
-            """)
-    void configureWarnsIfItStartsARetentionThatItDoesNotName(String configs, String change, String remedy) {
-        run("", "topics create TOPIC cleanup.policy=" + configs);
-
-        String err = run("", "topics configure TOPIC " + change).err();
-
-        if (remedy == null) {
-            assertThat(err).doesNotContain("now deletes");
-        } else {
-            assertThat(err).containsOnlyOnce("now deletes").contains(remedy);
-        }
-    }
-
     @Test
     void erasureThatLostItsCompactionCanBeRepeatedWithHistory() {
         create("delete.retention.ms=0");
@@ -527,7 +486,7 @@ final class EraseCommandIT {
         relay.createContext("/", exchange -> {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             if (body.contains("page_token")) {
-                run("", "topics configure TOPIC cleanup.policy=compact,delete");
+                run("", "topics configure TOPIC cleanup.policy=compact,delete --yes");
                 run("", "topics trim TOPIC -p 0 -o 5001");
             }
             HttpResponse<byte[]> answer = client.sendAsync(

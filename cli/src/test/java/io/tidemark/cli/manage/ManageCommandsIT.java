@@ -24,37 +24,78 @@ class ManageCommandsIT {
     @Test
     void timeWithoutUnitIsExplained() {
         assertThat(result("topics create bare segment.ms=3660000").err()).contains("means 1 hour 1 minute.");
-        assertThat(result("topics configure bare retention.ms=30"))
+        assertThat(result("topics configure bare retention.ms=30 --yes"))
                 .isEqualTo(
                         new CommandResult(
                                 0,
                                 "Changed the configs of bare.\n",
                                 "tidemark: retention.ms=30 means 30 milliseconds. A time can have a unit, as in 90s or 30d.\n"));
         assertThat(result(
-                                "topics configure bare retention.ms=-1 segment.ms=30d retention.bytes=30 delete.retention.ms=604800000")
+                                "topics configure bare --yes retention.ms=-1 segment.ms=30d retention.bytes=30 delete.retention.ms=604800000")
                         .err())
                 .isEmpty();
         run("topics delete bare --yes");
     }
 
     @Test
-    void morePartitionsWarnThatKeysMove() {
+    void scriptNeedsYesForAChangeThatCanDelete() {
+        run("topics create shrinking retention.ms=30d");
+
+        CommandResult refused = result("topics configure shrinking retention.ms=1d");
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err())
+                .contains("retention.ms 2592000000 -> 86400000 can delete records. Nothing was changed.", "--yes");
+        assertThat(result("topics configure shrinking retention.ms=31d").err()).isEmpty();
+        run("topics configure shrinking retention.ms=1d --yes");
+        assertThat(run("topics describe shrinking --format table")).containsPattern("retention.ms +86400000");
+    }
+
+    @Test
+    void morePartitionsNeedConsentBeforeAnyChange() {
         run("topics create growing --partitions 1");
 
-        CommandResult grown = result("topics configure growing --partitions 10");
+        CommandResult refused = result("topics configure growing segment.ms=1d --partitions 10");
 
-        assertThat(grown.status()).isZero();
-        assertThat(grown.out()).isEqualTo("The topic growing has 10 partitions.\n");
-        assertThat(grown.err()).contains("more partitions move the keys", "before its older ones");
-        assertThat(result("topics configure growing --partitions 2").err()).doesNotContain("move the keys");
-        assertThat(result("topics configure growing retention.ms=-1").err()).isEmpty();
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err()).contains("moves the keys", "--yes");
+        assertThat(run("topics describe growing")).doesNotContain("segment.ms");
+        assertThat(result("topics configure growing --partitions 10 --yes"))
+                .isEqualTo(new CommandResult(0, "The topic growing has 10 partitions.\n", ""));
+    }
+
+    @Test
+    void topicWithRecordsIsNotBothCompactedAndGrown() {
+        run("topics create states");
+        run("write states v -k k");
+
+        assertThat(result("topics configure states cleanup.policy=compact -p 2 --yes")
+                        .err())
+                .contains("in a step of its own");
+        run("topics configure states cleanup.policy=compact --yes");
+        assertThat(result("topics configure states -p 2 --yes").err()).contains("is compacted and has records");
+        assertThat(run("topics --format table")).containsPattern("states +1\n");
+    }
+
+    @Test
+    void recordsThatATableLacksAreGivenUpOnlyWithConsent() {
+        run("topics create lagging tidemark.table.enable=true retention.ms=1d");
+        run("write lagging v");
+
+        assertThat(result("topics trim lagging -o end").err()).contains("The table has not copied", "--yes");
+        assertThat(result("tables pause lagging").err()).contains("records that the table lacks", "--yes");
+        assertThat(run("read lagging --format value")).isEqualTo("v\n");
+
+        run("topics trim lagging -o end --yes");
+        run("tables pause lagging --yes");
+        assertThat(run("read lagging")).isEmpty();
     }
 
     @Test
     void topicIsCreatedConfiguredAndDeleted() {
         run("topics create orders --partitions 2 retention.ms=-1 segment.ms=60000");
         assertThat(result("topics create orders").err()).contains("exists");
-        run("topics configure orders max.message.bytes=5000 --reset segment.ms --partitions 3");
+        run("topics configure orders max.message.bytes=5000 --reset segment.ms --partitions 3 --yes");
 
         assertThat(run("topics --format table"))
                 .containsPattern("TOPIC +PARTITIONS\n")
@@ -362,7 +403,7 @@ class ManageCommandsIT {
         run("tables enable rich");
         run("schemas register ../docs/sample/order.avsc --subject rich-value");
 
-        assertThat(result("topics trim rich --before-offset 1").err()).contains("Its table stays");
+        assertThat(result("topics trim rich -y --offset 1").err()).contains("Its table stays");
         assertThat(result("topics delete rich").err().lines())
                 .containsExactly(
                         "Its table stays, with all rows. `tidemark tables drop rich` deletes it.",

@@ -90,7 +90,7 @@ class CursorFileIT {
     @Test
     void trimOfAPartitionThatWasAddedAfterTheLastRunFails() {
         export.run(VALUES);
-        command("topics", "configure", topic, "--partitions=2");
+        command("topics", "configure", topic, "--partitions=2", "--yes");
         CLIENT.topic(topic)
                 .writeAll(Stream.of("a", "b", "c")
                         .map(value -> NewRecord.of(value).partition(1)));

@@ -183,7 +183,7 @@ class RandomExportsIT {
                     create();
                 }
                 case 1, 2 -> {
-                    command("configure", "--partitions=" + (ends.size() + 1));
+                    command("configure", "--yes", "--partitions=" + (ends.size() + 1));
                     fillNewPartition();
                 }
                 case 3, 4, 5, 6 -> trim(partition);

@@ -81,7 +81,7 @@ final class ReleasedCursorsIT {
 
     @Test
     void placeWithoutATokenNamesEachTrimmedPartitionOfWhichItHasNoOffset() {
-        run("topics", "configure", "orders", "--partitions=3");
+        run("topics", "configure", "orders", "--partitions=3", "--yes");
         Stream.of("a", "b", "c").forEach(value -> run("write", "orders", "--partition=1", value));
         run("write", "orders", "--partition=2", "d");
         run("topics", "trim", "orders", "--yes", "--partition=1", "--offset=2");

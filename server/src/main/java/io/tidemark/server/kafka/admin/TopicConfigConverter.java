@@ -40,7 +40,7 @@ final class TopicConfigConverter {
         return type instanceof ConfigType.Flag ? ConfigDef.Type.BOOLEAN : ConfigDef.Type.STRING;
     }
 
-    /** Returns where a value comes from. A default that an option of a server has set counts as a broker's config. */
+    /** Returns where a value comes from. A default that is stored with the topic counts as a broker's config. */
     static byte source(TopicConfig configs, DescribedTopicConfig config) {
         if (!config.isDefault()) {
             return ConfigSource.TOPIC_CONFIG.id();

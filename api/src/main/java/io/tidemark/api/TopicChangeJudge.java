@@ -1,0 +1,143 @@
+package io.tidemark.api;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.tidemark.Tidemark;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.Consent;
+import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.record.ErrorName;
+import io.tidemark.topic.CleanupPolicy;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicConfigKey;
+import io.tidemark.topic.TopicConfigKeys;
+import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Refuses a change of a topic that can delete data or move keys, unless the request has agreed to it. The commands and
+ * the page judge nothing themselves.
+ *
+ * @param topic as the change has read it. If another request changes it first, the change is judged again.
+ * @param allowed the request's list {@code allow}
+ */
+record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
+    private record Need(Consent consent, String reason) {}
+
+    void checkConfigs(TopicConfig after) {
+        require(TopicConfigKeys.all().stream()
+                .flatMap(key -> need(key, after).stream())
+                .toList());
+    }
+
+    void checkPartitions(int count) {
+        if (topic.config().isCompacted()
+                && anyPartition(status ->
+                        status.offsets().logStartOffset() < status.offsets().highWatermark())) {
+            throw refusal(
+                    "The topic " + topic.name() + " is compacted and has records. With more partitions, a key would"
+                            + " keep an outdated value in its old partition for ever. Copy the records into a new"
+                            + " topic with more partitions.",
+                    Map.of("error_name", ErrorName.COMPACTED_TOPIC_HAS_RECORDS.name()));
+        }
+        require(List.of(new Need(
+                Consent.MORE_PARTITIONS,
+                "partitions " + topic.partitionCount() + " -> " + count + " cannot be undone, and moves the keys: a"
+                        + " reader that is behind can get the newer records of a key before its older ones.")));
+    }
+
+    private Optional<Need> need(TopicConfigKey key, TopicConfig after) {
+        TopicConfig before = topic.config();
+        String name = key.name();
+        return switch (key.effect()) {
+            case NONE, OTHER -> Optional.empty();
+            case EXPIRES_RECORDS -> ofPolicy(CleanupPolicy.DELETE, name, after, "the records beyond ");
+            case DELAYS_COMPACTION ->
+                ofPolicy(CleanupPolicy.COMPACT, name, after, "each record but the newest of its key, after ");
+            // An erasure writes tombstones into any topic.
+            case EXPIRES_TOMBSTONES ->
+                ifLower(name, after, "tombstones that a reader has not seen")
+                        .filter(need -> after.isCompacted() || anyPartition(PartitionOffsetsAndSize::hasErasures));
+            case EXPIRES_ROWS ->
+                ifLower(name, after, "rows of the table")
+                        .filter(need -> log.tableAdmin().describe(topic.name()).isPresent());
+            case HOLDS_FOR_TABLE ->
+                Optional.of(after.isTableEnabled() ? name : TopicConfig.TABLE_ENABLE)
+                        .filter(cause -> after.maxTableHold().compareTo(before.maxTableHold()) < 0
+                                && (after.isCompacted()
+                                        || after.retentionTime().isPresent()
+                                        || after.retentionSizeBytes().isPresent()))
+                        .map(cause -> need(Consent.LOWER_RETENTION, cause, after, "records that the table lacks"));
+        };
+    }
+
+    /** Judges a limit that applies only under this policy. A new policy starts a limit that has had no effect so far. */
+    private Optional<Need> ofPolicy(CleanupPolicy policy, String name, TopicConfig after, String loss) {
+        String beyond = loss + name + "=" + value(after, name);
+        if (!after.cleanupPolicy().contains(policy) || limit(after, name) == Long.MAX_VALUE) {
+            return Optional.empty();
+        }
+        return topic.config().cleanupPolicy().contains(policy)
+                ? ifLower(name, after, "records")
+                : Optional.of(need(Consent.OTHER_CLEANUP_POLICY, "cleanup.policy", after, beyond));
+    }
+
+    private Optional<Need> ifLower(String name, TopicConfig after, String loss) {
+        return limit(after, name) < limit(topic.config(), name)
+                ? Optional.of(need(Consent.LOWER_RETENTION, name, after, loss))
+                : Optional.empty();
+    }
+
+    private Need need(Consent consent, String cause, TopicConfig after, String loss) {
+        String change = cause + " " + value(topic.config(), cause) + " -> " + value(after, cause);
+        return new Need(consent, change + " can delete " + loss + ".");
+    }
+
+    private static long limit(TopicConfig config, String name) {
+        long limit = Long.parseLong(value(config, name));
+        return limit < 0 ? Long.MAX_VALUE : limit;
+    }
+
+    private static String value(TopicConfig config, String name) {
+        return config.described(name).orElseThrow().value();
+    }
+
+    private boolean anyPartition(Predicate<PartitionOffsetsAndSize> test) {
+        List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
+                .mapToObj(partition -> new TopicPartition(topic.name(), partition))
+                .toList();
+        return log.status(partitions).stream().map(HttpErrorConverter::valueOf).anyMatch(test);
+    }
+
+    private void require(List<Need> needs) {
+        List<Need> open =
+                needs.stream().filter(need -> !allowed.contains(need.consent())).toList();
+        if (open.isEmpty()) {
+            return;
+        }
+        ArrayNode json = StrictJsonMapper.object().arrayNode();
+        open.forEach(
+                need -> json.addObject().put("allow", need.consent().word()).put("reason", need.reason()));
+        throw refusal(
+                open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To agree, add "
+                        + open.stream()
+                                .map(need -> need.consent().word())
+                                .distinct()
+                                .collect(Collectors.joining(" and "))
+                        + " to the list allow.",
+                Map.of("error_name", ErrorName.CONSENT_NEEDED.name(), "needs", json));
+    }
+
+    private static HttpErrorException refusal(String message, Map<String, ?> fields) {
+        return new HttpErrorException(new HttpError(40002, message, Optional.empty(), Map.of(), fields));
+    }
+}
