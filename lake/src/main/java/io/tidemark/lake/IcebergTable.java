@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -153,7 +154,20 @@ final class IcebergTable {
                 position.missedOffsets(),
                 Optional.empty(),
                 derived,
-                new RefusedColumns(ColumnRepair.refusedIn(metadata().schema()), Optional.empty()));
+                new RefusedColumns(ColumnRepair.refusedIn(metadata().schema()), Optional.empty()),
+                0);
+    }
+
+    /** Counts the rows that have a {@code kafka_error}, from the statistics of the data files. */
+    long rowsWithError() {
+        TableMetadata metadata = metadata();
+        int id = metadata.schema().findField(TableSchema.ERROR).fieldId();
+        return filesOf(metadata, metadata.currentSnapshot(), files, file -> file.copyWithStats(Set.of(id))).stream()
+                .filter(file ->
+                        file.nullValueCounts() != null && file.nullValueCounts().containsKey(id))
+                .mapToLong(file -> file.recordCount()
+                        - Objects.requireNonNull(file.nullValueCounts().get(id)))
+                .sum();
     }
 
     void create(Topic topic, String location, List<PartitionOffsets> offsets) {

@@ -40,6 +40,7 @@ final class RowConverter {
 
     private final TableColumns declared;
     private final Optional<ShapedDecoder> decoder;
+    private final boolean hasDerived;
     private final LruCache<String, Known> plans = new LruCache<>(PLANS_BYTES, Known::memoryBytes);
     private final List<TableColumn> columns;
     private final JsonFields fields;
@@ -51,14 +52,19 @@ final class RowConverter {
 
     /** Creates a converter that fills only the fixed and the declared columns. */
     RowConverter(TableColumns columns) {
-        this(new TableLayout(TableSchema.of(columns), ColumnTags.decode(Map.of())), columns, Optional.empty());
+        this(
+                new TableLayout(TableSchema.of(columns), ColumnTags.decode(Map.of())),
+                columns,
+                Optional.empty(),
+                /* hasDerived= */ false);
     }
 
     /**
      * @param layout has the fields of a row, from {@link TableSchema#select}
-     * @param decoder present if columns come from the schemas of keys and values
+     * @param decoder present if a column is filled from the content of values
+     * @param hasDerived whether columns come from the schemas of keys and values
      */
-    RowConverter(TableLayout layout, TableColumns columns, Optional<ShapedDecoder> decoder) {
+    RowConverter(TableLayout layout, TableColumns columns, Optional<ShapedDecoder> decoder, boolean hasDerived) {
         this.layout = layout;
         this.schema = layout.schema();
         this.identityPosition =
@@ -70,6 +76,7 @@ final class RowConverter {
                 .toList();
         this.declared = columns;
         this.decoder = decoder;
+        this.hasDerived = hasDerived;
         this.columns = columns.list();
         this.fields =
                 new JsonFields(this.columns.stream().map(TableColumn::pointer).toList());
@@ -162,12 +169,12 @@ final class RowConverter {
             return;
         }
         Optional<String> json = decoded.map(value -> value.json().utf8()).or(() -> text);
-        if (decoded.isPresent()) {
+        decodedBytes += decoded.map(value -> value.json().size()).orElse(0);
+        if (hasDerived && decoded.isPresent()) {
             Route route = planOf(RecordPart.VALUE, record, decoded.get()).route();
             notes.addAll(
                     new ShapeReader("kafka_value", /* checksExactness= */ false).fill(row, route, json.orElseThrow()));
-            decodedBytes += decoded.get().json().size();
-        } else if (decoder.isPresent()) {
+        } else if (hasDerived) {
             notes.add("kafka_value: names no schema of the registry");
         }
         if (!columns.isEmpty()) {
@@ -178,7 +185,7 @@ final class RowConverter {
     /** A key that does not fit gets no note. Many keys without a schema, such as numbers, begin like one by chance. */
     private Optional<ShapedDecoder.Value> decodedKey(StoredRecord record) {
         try {
-            return decoder.flatMap(keys -> keys.decode(RecordPart.KEY, record));
+            return hasDerived ? decoder.flatMap(keys -> keys.decode(RecordPart.KEY, record)) : Optional.empty();
         } catch (MisfitException e) {
             return Optional.empty();
         }

@@ -68,8 +68,9 @@ final class TableCopy {
 
     private LogCopier.Copied write(IcebergTable table, CopyPosition from, TopicConfig config, TableColumns columns) {
         Instant now = run.clock().instant();
-        Schema row = TableSchema.select(table.metadata().schema(), columns, config.hasColumnsFromSchemas());
-        Optional<ShapedDecoder> decoder = config.hasColumnsFromSchemas()
+        boolean hasDerived = config.hasColumnsFromSchemas();
+        Schema row = TableSchema.select(table.metadata().schema(), columns, hasDerived);
+        Optional<ShapedDecoder> decoder = hasDerived || !columns.list().isEmpty()
                 ? Optional.of(new ShapedDecoder(run.schemas(), topic.name()))
                 : Optional.empty();
         long expiredBeforeMs = config.tableRetention()
@@ -79,7 +80,12 @@ final class TableCopy {
                 new LogCopier.Bounds(run.limits().bytesPerCommit(), expiredBeforeMs, table.firstEnds());
         TableLayout layout =
                 new TableLayout(row, ColumnTags.decode(table.metadata().properties()));
-        return new LogCopier(run.log(), topic.name(), new RowConverter(layout, columns, decoder), bounds, run.hasTime())
+        return new LogCopier(
+                        run.log(),
+                        topic.name(),
+                        new RowConverter(layout, columns, decoder, hasDerived),
+                        bounds,
+                        run.hasTime())
                 .copy(from, ends, table.newFile(row, DataFileNames.create(now.toEpochMilli())));
     }
 

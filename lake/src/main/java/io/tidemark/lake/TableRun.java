@@ -37,6 +37,8 @@ final class TableRun {
     /** When a user has asked for a repair, until that has ended. */
     private Optional<Instant> repairRequest;
 
+    private long rowsWithError;
+
     private String published = "";
 
     /** If several fail, users see the error of the first in this order. */
@@ -47,7 +49,8 @@ final class TableRun {
         REPAIR,
         PUBLISH,
         MERGE,
-        SWEEP
+        SWEEP,
+        COUNT
     }
 
     /** @param topic empty if it is deleted */
@@ -58,6 +61,7 @@ final class TableRun {
         this.copy = source.map(found -> new TableCopy(run, found));
         this.expiry = topic.flatMap(found -> found.config().tableRetention()).map(RowExpiry::new);
         this.repairRequest = stored.progress().refusedColumns().repairRequestedAt();
+        this.rowsWithError = stored.progress().rowsWithError();
         this.start = run.clock().instant();
     }
 
@@ -91,9 +95,18 @@ final class TableRun {
         publish(table);
         // The file of a merge would need a copy of its own.
         boolean hasMerges = copy.isPresent() && !hasRecords && !hasRepair && attempt(Step.MERGE, () -> merge(table));
-        boolean hasOrphans = isSweepDue() && attempt(Step.SWEEP, () -> !sweep(table));
+        boolean sweeps = isSweepDue();
+        boolean hasOrphans = sweeps && attempt(Step.SWEEP, () -> !sweep(table));
         publish(table);
-        report(table.progress());
+        TableProgress progress = table.progress();
+        // The count reads all manifests, so an unchanged table gets it only with its sweep.
+        if (sweeps || !progress.metadataLocation().equals(stored.progress().metadataLocation())) {
+            attempt(Step.COUNT, () -> {
+                rowsWithError = table.rowsWithError();
+                return false;
+            });
+        }
+        report(progress);
         return hasOverdue || hasRecords || hasRepair || hasMerges || hasOrphans;
     }
 
@@ -179,7 +192,7 @@ final class TableRun {
                 .findFirst()
                 .map(reached::withError)
                 .orElse(reached)
-                .withRepairRequest(repairRequest);
+                .with(repairRequest, rowsWithError);
         run.log().tables().report(stored, progress);
         stored = new StoredTable(stored.topic(), stored.topicId(), stored.createdAt(), stored.dropping(), progress);
     }

@@ -14,6 +14,8 @@ import org.apache.iceberg.types.Types;
 
 /** The columns of a table: those that every table has, the declared ones, and those that are derived from schemas. */
 final class TableSchema {
+    static final String ERROR = "kafka_error";
+
     /** {@link RowConverter} fills them in this order. */
     static final List<Types.NestedField> FIXED = List.of(
             required(1, "kafka_partition", Types.IntegerType.get()),
@@ -30,7 +32,7 @@ final class TableSchema {
                             Types.StructType.of(
                                     required(10, "key", Types.StringType.get()),
                                     optional(11, "value", Types.BinaryType.get())))),
-            optional(8, "kafka_error", Types.StringType.get()));
+            optional(8, ERROR, Types.StringType.get()));
 
     /** Begins the names of the columns for a key's fields. Release 0.4.0 leaves all that begin with kafka_ alone. */
     static final String KEY_PREFIX = "kafka_key_";

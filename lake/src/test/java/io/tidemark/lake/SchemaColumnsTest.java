@@ -255,6 +255,38 @@ class SchemaColumnsTest {
     }
 
     @Test
+    void declaredColumnsReadValuesWithASchemaAlsoWithoutItsColumns() {
+        lake.set(TopicConfig.TABLE_SCHEMA, "false");
+        lake.declare("id long, name string");
+
+        copy(
+                avro(
+                        "{'name':'id','type':'long'},{'name':'name','type':['null','string']},{'name':'more','type':'int'}",
+                        "{'id':1,'name':'tea','more':9}"),
+                encode(
+                        SchemaType.PROTOBUF,
+                        "syntax = 'proto3'; message M { int64 id = 1; string name = 2; }",
+                        "{'id':0,'name':'rice'}"),
+                encode(SchemaType.JSON, "{}", "{'id':3,'name':'salt'}"),
+                Bytes.utf8("{\"id\":4}"));
+
+        assertThat(columns()).isEqualTo("id long, name string");
+        assertThat(rows()).containsExactly("null|1|tea", "null|0|rice", "null|3|salt", "null|4|null");
+        assertThat(lake.progress(ORDERS).rowsWithError()).isZero();
+    }
+
+    @Test
+    void rowsWithAnErrorAreCountedOverRunsAndMerges() {
+        for (int run = 1; run <= 12; run++) {
+            copy(avroField("'int'", "1"), Bytes.utf8("no schema"), Bytes.utf8("none either"));
+
+            assertThat(lake.progress(ORDERS).rowsWithError()).isEqualTo(2L * run);
+        }
+        lake.run();
+        assertThat(lake.progress(ORDERS).rowsWithError()).isEqualTo(24);
+    }
+
+    @Test
     void namesAreSafeAndDeclaredAndFixedColumnsWin() {
         lake.declare("id decimal(3,1)");
 

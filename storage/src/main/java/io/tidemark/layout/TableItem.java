@@ -45,6 +45,9 @@ public final class TableItem {
     /** When a user has asked for a repair, in epoch milliseconds. Absent if none is due. */
     private static final AttributePath REPAIR = AttributePath.of("repair");
 
+    /** The number of rows with a note in {@code kafka_error}. Absent if there is none. */
+    private static final AttributePath ERROR_ROWS = AttributePath.of("errorRows");
+
     private TableItem() {}
 
     public static ItemKey key(TopicName topic) {
@@ -107,6 +110,9 @@ public final class TableItem {
         progress.refusedColumns()
                 .repairRequestedAt()
                 .ifPresent(time -> item.set(REPAIR, ItemValue.of(time.toEpochMilli())));
+        if (progress.rowsWithError() > 0) {
+            item.set(ERROR_ROWS, ItemValue.of(progress.rowsWithError()));
+        }
         return item.build();
     }
 
@@ -141,7 +147,8 @@ public final class TableItem {
                             new RefusedColumns(
                                     columnsOf(attributes, REFUSED),
                                     item.attribute(REPAIR.attribute())
-                                            .map(any -> Instant.ofEpochMilli(attributes.number(REPAIR))))));
+                                            .map(any -> Instant.ofEpochMilli(attributes.number(REPAIR)))),
+                            item.attribute(ERROR_ROWS.attribute()).isPresent() ? attributes.number(ERROR_ROWS) : 0));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());
         }

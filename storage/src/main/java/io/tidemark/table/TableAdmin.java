@@ -176,7 +176,8 @@ public final class TableAdmin {
                 backlog.nextOffsets(),
                 backlog.endOffsets(),
                 backlog.heldPartitions(),
-                progress.refusedColumns());
+                progress.refusedColumns(),
+                progress.rowsWithError());
     }
 
     private Backlog backlog(Topic topic, TableProgress progress) {

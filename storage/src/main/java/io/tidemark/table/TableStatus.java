@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param nextOffsets the next offset to copy in each partition. Empty if there is no {@code lag}.
  * @param endOffsets the offset after the last record of each partition. Empty if there is no {@code lag}.
  * @param heldPartitions in how many partitions retention or compaction waits for the table
+ * @param rowsWithError how many rows have a note in {@code kafka_error}
  */
 public record TableStatus(
         TopicName topic,
@@ -33,7 +34,8 @@ public record TableStatus(
         List<Long> nextOffsets,
         List<Long> endOffsets,
         int heldPartitions,
-        RefusedColumns refusedColumns) {
+        RefusedColumns refusedColumns,
+        long rowsWithError) {
 
     /** Whether runs copy records into the table. */
     public enum State {

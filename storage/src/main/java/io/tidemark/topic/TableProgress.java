@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param missedOffsets how many offsets were deleted from the log before they were copied
  * @param error why the last run failed. Only its first {@link #MAX_ERROR_CHARS} characters are kept.
  * @param derivedColumns the type of each column that is neither fixed nor declared, by name
+ * @param rowsWithError how many rows have a note in {@code kafka_error}
  */
 public record TableProgress(
         Optional<String> metadataLocation,
@@ -25,7 +26,8 @@ public record TableProgress(
         long missedOffsets,
         Optional<String> error,
         Map<String, String> derivedColumns,
-        RefusedColumns refusedColumns) {
+        RefusedColumns refusedColumns,
+        long rowsWithError) {
     public static final int MAX_ERROR_CHARS = 1_000;
 
     /** The progress of a table that no run has reported on. */
@@ -45,7 +47,7 @@ public record TableProgress(
             TableColumns columns,
             long missedOffsets,
             Optional<String> error) {
-        this(metadataLocation, nextOffsets, columns, missedOffsets, error, Map.of(), RefusedColumns.NONE);
+        this(metadataLocation, nextOffsets, columns, missedOffsets, error, Map.of(), RefusedColumns.NONE, 0);
     }
 
     public TableProgress withError(String message) {
@@ -56,12 +58,21 @@ public record TableProgress(
                 missedOffsets,
                 Optional.of(message),
                 derivedColumns,
-                refusedColumns);
+                refusedColumns,
+                rowsWithError);
     }
 
-    public TableProgress withRepairRequest(Optional<Instant> requestedAt) {
-        RefusedColumns refused = new RefusedColumns(refusedColumns.reasons(), requestedAt);
-        return new TableProgress(metadataLocation, nextOffsets, columns, missedOffsets, error, derivedColumns, refused);
+    public TableProgress with(Optional<Instant> repairRequestedAt, long newRowsWithError) {
+        RefusedColumns refused = new RefusedColumns(refusedColumns.reasons(), repairRequestedAt);
+        return new TableProgress(
+                metadataLocation,
+                nextOffsets,
+                columns,
+                missedOffsets,
+                error,
+                derivedColumns,
+                refused,
+                newRowsWithError);
     }
 
     public long nextOffset(int partition) {

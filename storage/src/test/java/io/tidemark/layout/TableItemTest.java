@@ -54,6 +54,16 @@ final class TableItemTest {
     }
 
     @Test
+    void rowsWithErrorAreOneMoreAttribute() {
+        Item item = golden.with("errorRows", ItemValue.of(7));
+
+        StoredTable table = TableItem.decode(golden.key(), item);
+
+        assertThat(table.progress().rowsWithError()).isEqualTo(7);
+        assertThat(TableItem.encode(table)).isEqualTo(item);
+    }
+
+    @Test
     void refusedColumnsAndTheRequestToRepairThemAreTwoMoreAttributes() {
         Item named = golden.with("refused", ItemValue.of("_file RESERVED_NAME\nitems[].at TIME"));
         Item item = new StoredItemExample(golden.key(), named).with("repair", ItemValue.of(1_700_000_001_000L));
@@ -68,7 +78,7 @@ final class TableItemTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"v", "topic", "id", "next", "columns", "derived", "refused", "repair"})
+    @ValueSource(strings = {"v", "topic", "id", "next", "columns", "derived", "refused", "repair", "errorRows"})
     void damagedAttributeIsReported(String attribute) {
         assertThatThrownBy(() -> TableItem.decode(golden.key(), golden.with(attribute, ItemValue.of("?"))))
                 .isInstanceOf(UnreadableItemException.class)

@@ -30,6 +30,7 @@ public final class TableJson {
                 .put("metadata_location", table.metadataLocation().orElse(null))
                 .put("lag", table.lag().orElse(null))
                 .put("missed_offsets", table.missedOffsets())
+                .put("rows_with_error", table.rowsWithError())
                 .put("held_partitions", table.heldPartitions())
                 .put("last_error", table.error().orElse(""))
                 .put(

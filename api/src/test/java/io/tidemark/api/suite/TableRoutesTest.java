@@ -112,13 +112,21 @@ abstract class TableRoutesTest {
         tables.report(
                 tables.jobs().get(0).table(),
                 new TableProgress(
-                        Optional.of("1.json"), List.of(), TableColumns.NONE, 0, Optional.empty(), Map.of(), refused));
+                        Optional.of("1.json"),
+                        List.of(),
+                        TableColumns.NONE,
+                        0,
+                        Optional.empty(),
+                        Map.of(),
+                        refused,
+                        3));
 
         assertThat(repair().status()).isEqualTo(204);
 
         JsonNode table = api.get(TABLE).json();
         assertThat(table.path("refused_columns")).hasToString("[{\"name\":\"a_b_\",\"reason\":\"TIME\"}]");
         assertThat(table.path("repairing").booleanValue()).isTrue();
+        assertThat(table.path("rows_with_error").longValue()).isEqualTo(3);
     }
 
     @ParameterizedTest

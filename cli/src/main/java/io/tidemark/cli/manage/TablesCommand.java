@@ -83,6 +83,7 @@ public final class TablesCommand implements Runnable {
                             ? "A repair is replacing them."
                             : "To replace them: tidemark tables repair " + topic));
         }
+        rowsWithError(table).ifPresent(listing::note);
         if (!error(table).isEmpty()) {
             listing.note("Last error: " + error(table));
         }
@@ -155,6 +156,13 @@ public final class TablesCommand implements Runnable {
                 ? "The table has all records. "
                 : "The table has caught up. Offsets that were deleted before a run copied them: " + missed + ". ";
         listing.say(content + howToOpen(table));
+        rowsWithError(table).ifPresent(listing::say);
+    }
+
+    private static Optional<String> rowsWithError(JsonNode table) {
+        return Optional.of(table.path("rows_with_error").asLong())
+                .filter(rows -> rows > 0)
+                .map(rows -> "Rows with a value that does not fit: " + rows + ". The column kafka_error says why.");
     }
 
     /** There are no offsets if a partition cannot be read. */
