@@ -52,12 +52,12 @@ final class TopicOptions {
                     Optional.empty(),
                     Duration.ofMillis(1),
                     LONGEST,
-                    "is neither forever nor a time with a unit (ms, s, m, h or d), such as 30d");
+                    "is neither forever nor a time with a unit (ms, s, m, h, d, w or y), such as 30d");
         }
 
         @Override
         public Duration convert(String text) {
-            return text.equals("forever") || text.equals("-1") ? Duration.ofMillis(-1) : super.convert(text);
+            return text.equalsIgnoreCase("forever") || text.equals("-1") ? Duration.ofMillis(-1) : super.convert(text);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.cli.input;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +15,10 @@ public abstract class DurationConverter implements ITypeConverter<Duration> {
     protected static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
 
     private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,11}");
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,11}) *([a-z]+) *");
+    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,11}) *([a-zA-Z]+) *");
+
+    /** Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes. */
+    private static final Pattern MONTHS_OR_MINUTES = Pattern.compile("(?:^|[^\\d hH]) *\\d+ *M(?![a-zA-Z])");
 
     private final Optional<ChronoUnit> plainUnit;
     private final Duration min;
@@ -34,6 +38,10 @@ public abstract class DurationConverter implements ITypeConverter<Duration> {
 
     @Override
     public Duration convert(String text) {
+        if (MONTHS_OR_MINUTES.matcher(text).find()) {
+            throw new TypeConversionException(
+                    text + " can mean months or minutes. Write min for minutes, or days, such as 30d");
+        }
         Optional<Duration> read =
                 NUMBER.matcher(text).matches() ? plainUnit.map(unit -> times(text, unit)) : sumOfAmounts(text);
         return read.filter(duration -> duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0)
@@ -44,9 +52,9 @@ public abstract class DurationConverter implements ITypeConverter<Duration> {
         Matcher amount = AMOUNT.matcher(text);
         Duration sum = Duration.ZERO;
         while (amount.lookingAt() && sum.compareTo(LONGEST) <= 0) {
-            Optional<ChronoUnit> unit = TypedTimes.unit(amount.group(2));
-            // The length of months and years varies.
-            if (unit.isEmpty() || unit.get().compareTo(ChronoUnit.WEEKS) > 0) {
+            Optional<ChronoUnit> unit = TypedTimes.unit(amount.group(2).toLowerCase(Locale.ROOT));
+            // The length of months varies.
+            if (unit.isEmpty() || unit.get() == ChronoUnit.MONTHS) {
                 return Optional.empty();
             }
             sum = sum.plus(times(amount.group(1), unit.get()));
@@ -59,6 +67,7 @@ public abstract class DurationConverter implements ITypeConverter<Duration> {
     }
 
     private static Duration times(String number, ChronoUnit unit) {
-        return unit.getDuration().multipliedBy(Long.parseLong(number));
+        return (unit == ChronoUnit.YEARS ? Duration.ofDays(365) : unit.getDuration())
+                .multipliedBy(Long.parseLong(number));
     }
 }

@@ -57,7 +57,7 @@ final class TypedConfigs {
         if (value.strip().matches("[+-]?\\d*") || !(name.endsWith(".ms") || name.endsWith(".bytes"))) {
             return value;
         }
-        if (name.endsWith("retention.ms") && value.equals("forever")) {
+        if (name.endsWith("retention.ms") && value.equalsIgnoreCase("forever")) {
             return "-1";
         }
         try {
