@@ -3496,6 +3496,8 @@ components:
         kind: {const: Rights}
         metadata: {type: object}
         may_create_topics: {type: boolean, description: true if the caller may create a topic with at least one name}
+        may_create_queues: {type: boolean, description: true if the caller may read at least one topic and one group}
+        may_register_schemas: {type: boolean, description: true if the caller may write to at least one topic}
         cluster_operations: {type: array, items: {type: string}}
         topic_operations: {type: array, items: {type: string}, description: only with `topic_name`}
         group_operations: {type: array, items: {type: string}, description: only with `group_id`}
@@ -3584,6 +3586,7 @@ components:
       additionalProperties: false
       properties:
         password: {type: string, minLength: 1, maxLength: 1024}
+        must_exist: {type: boolean, default: false, description: true to get status 404 instead of adding a missing user}
     AclList:
       type: object
       required: [kind, metadata, data]
@@ -4217,6 +4220,9 @@ components:
           type: [string, "null"]
         partition_id: {type: [integer, "null"], minimum: 0}
         offset: {type: [integer, "null"], format: int64, minimum: 0}
+        forward_only:
+          description: only with `offset`. A partition that has already delivered the record at this offset is not moved.
+          type: [boolean, "null"]
       additionalProperties: false
     SubscriptionState:
       description: |
@@ -4681,6 +4687,10 @@ components:
           format: int64
         missed_offsets:
           description: number of offsets that were deleted before they were copied
+          type: integer
+          format: int64
+        rows_with_error:
+          description: number of rows whose `kafka_error` is not NULL, after the last run
           type: integer
           format: int64
         last_error:

@@ -159,7 +159,9 @@ final class QueueRoutes {
         request.describeChange(seek.logged());
         ResultOrError<QueueStatus> moved = seek.timestampMs()
                 .map(time -> queues.seek(name, time))
-                .orElseGet(() -> queues.seek(name, seek.partition(), seek.offset()));
+                .orElseGet(() -> seek.isForwardOnly()
+                        ? queues.skipTo(name, seek.partition(), seek.offset())
+                        : queues.seek(name, seek.partition(), seek.offset()));
         QueueStatus status = HttpErrorConverter.valueOf(moved);
         functions.restart(name);
         return reply(200, request, status).withWarning(TimestampParser.doubtInField(request.text(), "timestamp"));

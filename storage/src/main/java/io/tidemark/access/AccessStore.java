@@ -103,6 +103,17 @@ public final class AccessStore {
         announce();
     }
 
+    /** Replaces the credential of a user. Returns false, and adds nobody, if there is no such user. */
+    public boolean changeUser(String name, ScramCredential credential) {
+        AccessValidation.checkUser(name, credential);
+        ConditionalWriteResult<?> result = items.put(
+                UserItem.key(name),
+                new UserItem(name, credential).encode(),
+                List.of(ItemFormatVersion.currentCondition()));
+        announce();
+        return result instanceof ConditionalWriteResult.Applied;
+    }
+
     /** Adds a user unless the name is taken. */
     public void addUserIfAbsent(String name, ScramCredential credential) {
         AccessValidation.checkUser(name, credential);

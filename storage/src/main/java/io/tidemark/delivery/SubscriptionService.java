@@ -223,6 +223,12 @@ public final class SubscriptionService {
      * this offset.
      */
     public ResultOrError<Subscription> seekToOffset(TopicName topic, String name, int partition, long offset) {
+        return seekToOffset(topic, name, partition, offset, /* isForwardOnly= */ false);
+    }
+
+    /** @param isForwardOnly whether the subscription stays as it is if it has passed the offset */
+    public ResultOrError<Subscription> seekToOffset(
+            TopicName topic, String name, int partition, long offset, boolean isForwardOnly) {
         return topics.describe(topic)
                 .then(found -> find(found, name).then(subscription -> {
                     if (!found.hasPartition(partition)) {
@@ -241,7 +247,9 @@ public final class SubscriptionService {
                     store.changeCursor(
                             subscription,
                             found.partition(partition),
-                            cursor -> cleared(cursor).at(offset));
+                            cursor -> isForwardOnly && cursor.next() > offset
+                                    ? cursor
+                                    : cleared(cursor).at(offset));
                     store.wake(found.partition(partition));
                     return ResultOrError.of(subscription);
                 }));

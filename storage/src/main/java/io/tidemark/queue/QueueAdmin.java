@@ -195,6 +195,20 @@ public final class QueueAdmin {
         return seek(name, Map.of(partition, offset), /* allowsDeleted= */ false);
     }
 
+    /** Works like {@link #seek(QueueName, int, long)}, but changes nothing if a worker has got the record at the offset. */
+    public ResultOrError<QueueStatus> skipTo(QueueName name, int partition, long offset) {
+        return queues.withFresh(
+                name,
+                List.of(partition),
+                queue -> shares.read(queue, List.of(partition))
+                                .get(0)
+                                .shared()
+                                .filter(found -> found.share().next() > offset)
+                                .isPresent()
+                        ? ResultOrError.of(status(queue))
+                        : seek(name, partition, offset));
+    }
+
     /**
      * Works like {@link #seek(QueueName, int, long)} for several partitions, and creates the queue if it is missing. An
      * offset that is already deleted stands for the log start.

@@ -98,7 +98,8 @@ public final class SubscriptionRoutes {
                         request.topic(),
                         request.variable(NAME),
                         seek.timestampMs().get())
-                : subscriptions.seekToOffset(request.topic(), request.variable(NAME), seek.partition(), seek.offset());
+                : subscriptions.seekToOffset(
+                        request.topic(), request.variable(NAME), seek.partition(), seek.offset(), seek.isForwardOnly());
         HttpErrorConverter.valueOf(moved);
         return reply(200, request).withWarning(TimestampParser.doubtInField(request.text(), "timestamp"));
     }

@@ -10,11 +10,14 @@ import java.util.Optional;
  * A request to change where a subscription or a queue continues: at a time, or at an offset of one partition.
  *
  * @param timestampMs if present, {@code partition} and {@code offset} are ignored
+ * @param isForwardOnly whether a partition stays as it is if it has passed the offset
  */
-public record SeekRequest(Optional<Long> timestampMs, int partition, long offset) {
+public record SeekRequest(Optional<Long> timestampMs, int partition, long offset, boolean isForwardOnly) {
     public static SeekRequest read(String text) {
         JsonFieldReader body = JsonFieldReader.of(
-                "The body", StrictJsonMapper.read(text), List.of("timestamp", "partition_id", "offset"));
+                "The body",
+                StrictJsonMapper.read(text),
+                List.of("timestamp", "partition_id", "offset", "forward_only"));
         Optional<Long> timestampMs = body.text("timestamp")
                 .map(time -> TimestampParser.parse(time)
                         .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
@@ -25,11 +28,18 @@ public record SeekRequest(Optional<Long> timestampMs, int partition, long offset
             String problem = hasPosition ? "cannot be combined with partition_id or offset" : "is missing";
             throw body.invalid("timestamp", problem + ": give either a time, or partition_id and offset");
         }
+        boolean isForwardOnly = body.flag("forward_only").orElse(false);
+        if (timestampMs.isPresent() && isForwardOnly) {
+            throw body.invalid("forward_only", "needs partition_id and offset");
+        }
         if (timestampMs.isPresent()) {
-            return new SeekRequest(timestampMs, 0, 0);
+            return new SeekRequest(timestampMs, 0, 0, /* isForwardOnly= */ false);
         }
         return new SeekRequest(
-                timestampMs, body.required("partition_id", partition).intValue(), body.required("offset", offset));
+                timestampMs,
+                body.required("partition_id", partition).intValue(),
+                body.required("offset", offset),
+                isForwardOnly);
     }
 
     /** Describes the seek for the change log. */

@@ -158,6 +158,21 @@ abstract class QueueRoutesTest {
     }
 
     @Test
+    void forwardSeekSkipsRecordsButNeverGoesBack() {
+        ok(queue.send("PUT", "", "{'start':'earliest'}"));
+
+        ok(queue.send("POST", ":seek", "{'partition_id':0,'offset':2,'forward_only':true}"));
+        JsonNode received = queue.receive("{}");
+        ok(queue.send("POST", ":seek", "{'partition_id':0,'offset':2,'forward_only':true}"));
+
+        assertThat(deliveries(received)).containsExactly("2#1");
+        assertThat(deliveries(queue.receive("{}"))).isEmpty();
+        assertThat(queue.status().path("held").asLong()).isOne();
+        assertRefused(
+                queue.send("POST", ":seek", "{'partition_id':2,'offset':0,'forward_only':true}"), 404, "partition");
+    }
+
+    @Test
     void seekToAnOffsetMustStayInThePartition() {
         ok(queue.send("PUT", "", "{}"));
 

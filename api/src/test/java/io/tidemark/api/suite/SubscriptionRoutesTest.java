@@ -61,6 +61,23 @@ abstract class SubscriptionRoutesTest {
     }
 
     @Test
+    void forwardSeekSkipsRecordsButNeverGoesBack() {
+        put("");
+        api.post(SUBSCRIPTION + ":pause", "");
+        api.post(SUBSCRIPTION + ":seek", "{\"partition_id\":0,\"offset\":0}");
+
+        for (int offset : new int[] {1, 0}) {
+            String body = "{\"partition_id\":0,\"offset\":" + offset + ",\"forward_only\":true}";
+
+            assertThat(api.post(SUBSCRIPTION + ":seek", body)
+                            .json()
+                            .at("/partitions/0/next_offset")
+                            .asInt(-1))
+                    .isOne();
+        }
+    }
+
+    @Test
     void subscriptionCanBePausedRepositionedResumedAndDeleted() {
         put("");
 
@@ -91,6 +108,7 @@ abstract class SubscriptionRoutesTest {
     @CsvSource(delimiter = '|', textBlock = """
         {}                                            | timestamp is missing
         {"timestamp":"yesterday"}                     | timestamp is not a time
+        {"timestamp":"5","forward_only":true}         | forward_only needs partition_id and offset
         {"offset":1}                                  | partition_id is missing
         {"partition_id":1}                            | offset is missing
         {"timestamp":"5","partition_id":1,"offset":1} | timestamp cannot be combined with partition_id or offset

@@ -45,6 +45,7 @@ public final class PageRelay implements AutoCloseable {
     private static final int THREADS = 16;
 
     private static final int TOKEN_BYTES = 16;
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final Pattern LOOPBACK_HOST = Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d{1,5})?");
 
     private final ApiClient api;
@@ -123,14 +124,14 @@ public final class PageRelay implements AutoCloseable {
         if (body.length > HttpLimits.MAX_CARRIED_BYTES) {
             return HttpError.BODY_TOO_LARGE.toReply();
         }
-        return pass(
-                found.route(),
-                new ApiCall(
-                        exchange.getRequestMethod(),
-                        target.getRawQuery() == null ? path : path + "?" + target.getRawQuery(),
-                        body.length == 0 ? Map.of() : Map.of("Content-Type", "application/json"),
-                        Bytes.wrap(body),
-                        false));
+        ApiCall call = new ApiCall(
+                exchange.getRequestMethod(),
+                target.getRawQuery() == null ? path : path + "?" + target.getRawQuery(),
+                body.length == 0 ? Map.of() : Map.of("Content-Type", "application/json"),
+                Bytes.wrap(body),
+                false);
+        String key = headers.getFirst(IDEMPOTENCY_KEY);
+        return pass(found.route(), key == null ? call : call.withHeader(IDEMPOTENCY_KEY, key));
     }
 
     /**

@@ -24,6 +24,8 @@ import org.apache.kafka.common.errors.ApiException;
 
 /** The HTTP routes for users and ACLs. Only a server with logins has them. */
 public final class AccessRoutes {
+    private static final HttpError NO_USER = new HttpError(40404, "There is no such user.");
+
     /** Each ACL is one write, and they must all fit into the time of a request. */
     public static final int MAX_ACLS_PER_REQUEST = 500;
 
@@ -57,11 +59,16 @@ public final class AccessRoutes {
     }
 
     private ApiReply putUser(ApiRequest request) {
-        JsonFieldReader body = JsonFieldReader.of("The body", secretJson(request), List.of("password"));
+        JsonFieldReader body = JsonFieldReader.of("The body", secretJson(request), List.of("password", "must_exist"));
         String password = body.required("password", body.text("password"));
+        String name = request.variable("user_name");
         return change(request, store -> {
             AccessValidation.checkPassword(password);
-            store.putUser(request.variable("user_name"), Scram.credentialOf(password));
+            if (!body.flag("must_exist").orElse(false)) {
+                store.putUser(name, Scram.credentialOf(password));
+            } else if (!store.changeUser(name, Scram.credentialOf(password))) {
+                throw new HttpErrorException(NO_USER);
+            }
         });
     }
 
@@ -78,7 +85,7 @@ public final class AccessRoutes {
         AtomicBoolean existed = new AtomicBoolean();
         ApiReply reply = change(request, store -> existed.set(store.removeUserWithAcls(request.variable("user_name"))));
         if (!existed.get()) {
-            throw new HttpErrorException(new HttpError(40404, "There is no such user."));
+            throw new HttpErrorException(NO_USER);
         }
         return reply;
     }

@@ -45,6 +45,11 @@ public final class GuardedAccessStore {
         users.add(name);
     }
 
+    /** See {@link AccessStore#changeUser}. */
+    boolean changeUser(String name, ScramCredential credential) {
+        return store.changeUser(name, credential);
+    }
+
     /** See {@link AccessStore#removeUser}. */
     public boolean removeUser(String name) {
         acceptRemovalOf(name);

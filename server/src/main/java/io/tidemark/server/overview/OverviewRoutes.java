@@ -53,7 +53,14 @@ public final class OverviewRoutes {
         Permissions caller = checker.caller().permissions();
         boolean mayCreate = checker.allowsOnCluster(AclOperation.CREATE)
                 || caller.allowsAny(AclOperation.CREATE, ResourceType.TOPIC);
-        ObjectNode json = cluster.part("rights").describe("Rights").put("may_create_topics", mayCreate);
+        ObjectNode json = cluster.part("rights")
+                .describe("Rights")
+                .put("may_create_topics", mayCreate)
+                .put(
+                        "may_create_queues",
+                        caller.allowsAny(AclOperation.READ, ResourceType.TOPIC)
+                                && caller.allowsAny(AclOperation.READ, ResourceType.GROUP))
+                .put("may_register_schemas", caller.allowsAny(AclOperation.WRITE, ResourceType.TOPIC));
         ArrayNode onCluster = json.putArray("cluster_operations");
         AuthorizedOperations.names(caller, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
                 .forEach(onCluster::add);
