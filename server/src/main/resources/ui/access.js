@@ -8,8 +8,7 @@ import { userListing } from './users.js';
 
 const TITLE = 'Users and ACLs';
 
-/** @param {string[]} [filters] the texts that the two filters had before a change */
-export async function showAccess(main, isCurrent, filters = ['', '']) {
+export async function showAccess(main, isCurrent) {
   if (!user || !mayOnCluster('DESCRIBE')) {
     redraw(main, title(TITLE), card(user ? lacking('DESCRIBE', 'cluster') : 'This server has no logins. Start it with --tls-cert to get them.'));
     return;
@@ -20,10 +19,7 @@ export async function showAccess(main, isCurrent, filters = ['', '']) {
   }
   const names = users.map((each) => each.user_name);
   const listings = [userListing(acls, refresh), aclListing(names, refresh)];
-  [names, acls].forEach((entries, i) => {
-    listings[i].filter.value = filters[i];
-    listings[i].show(entries);
-  });
+  [names, acls].forEach((entries, i) => listings[i].show(entries));
   redraw(main, title(TITLE), !mayOnCluster('ALTER') && lacking('ALTER', 'cluster', 'A change'),
     h('section', { class: 'card users' }, h('h2', {}, 'Users'), listings[0].element),
     h('section', { class: 'card acls' }, h('h2', {}, 'ACLs'), listings[1].element,
@@ -33,7 +29,7 @@ export async function showAccess(main, isCurrent, filters = ['', '']) {
   async function refresh() {
     await loadRights();
     if (isCurrent()) {
-      await showAccess(main, isCurrent, listings.map((listing) => listing.filter.value));
+      await showAccess(main, isCurrent);
     }
   }
 }

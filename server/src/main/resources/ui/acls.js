@@ -49,6 +49,7 @@ export function aclListing(users, after) {
   const mayChange = mayOnCluster('ALTER');
   return new Listing({
     noun: 'ACL',
+    parameter: 'acls',
     columns: ['User', 'Rule', 'Resource', 'From', ACTIONS],
     text: sentence,
     cells: (acl) => [

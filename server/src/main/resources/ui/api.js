@@ -11,17 +11,28 @@ const LONGEST_PAUSE_MS = 5_000;
 let cluster = '';
 
 /** The key to `tidemark page`, which passes the calls on to an API; null if a server has sent this page. */
-export const token = new URLSearchParams(location.search).get('token');
+export const token = takeToken(new URLSearchParams(location.search).get('token'));
 const login = token ? { Authorization: `Bearer ${token}` } : {};
 
 /** The name of the user who has logged in; empty on a server without logins. */
 export let user = '';
 
+/** Moves the token from the address into the browser's storage for this port, so that no shared link has it. */
+function takeToken(given) {
+  if (given) {
+    localStorage.setItem('token', given);
+    history.replaceState(null, '', `?token${location.hash}`);
+  }
+  return given === null ? null : localStorage.getItem('token') ?? 'none';
+}
+
 export class ApiError extends Error {
   /** @param code absent if a gateway has sent the error, and not Tidemark */
-  constructor(status, message, code) {
+  constructor(status, message, code, errorName) {
     super(message);
     this.status = status;
+    this.code = code;
+    this.errorName = errorName;
     this.isTemporary = [0, 429, 502, 503, 504].includes(status) || (status === 500 && code === undefined);
   }
 }
@@ -41,8 +52,9 @@ async function call(path, options) {
   if (!response.ok) {
     let message = text;
     let code;
+    let errorName;
     try {
-      ({ message, error_code: code } = JSON.parse(text));
+      ({ message, error_code: code, error_name: errorName } = JSON.parse(text));
     } catch {
       // The answer is not JSON, for example because a proxy has sent it. So its text is the error message.
     }
@@ -51,7 +63,7 @@ async function call(path, options) {
       await new Promise((resume) => setTimeout(resume, 1000 * Number(response.headers.get('Retry-After') ?? 1)));
       return call(path, options);
     }
-    throw new ApiError(response.status, message || `HTTP status ${response.status}`, code);
+    throw new ApiError(response.status, message || `HTTP status ${response.status}`, code, errorName);
   }
   // The answer has one JSON value for each written record. This page writes only one record at a time, so there is only
   // one value.
@@ -81,7 +93,7 @@ export async function patiently(send, signal, waiting) {
 
 /** Asks the server for the path of its cluster. Must be called before all other functions. */
 export async function connect() {
-  cluster = (await call('/v3/clusters')).data[0].metadata.self;
+  cluster ||= (await call('/v3/clusters')).data[0].metadata.self;
 }
 
 export const get = (path, signal) => call(cluster + path, { signal });
@@ -89,13 +101,13 @@ export const get = (path, signal) => call(cluster + path, { signal });
 export const getAtRoot = (path) => call(path);
 /** A body can be JSON already. */
 const asJson = (body) => (typeof body === 'string' ? body : JSON.stringify(body));
-const sender = (method) => (path, body, signal) =>
-  call(cluster + path, { method, headers: { 'Content-Type': 'application/json' }, body: asJson(body), signal });
+const sender = (method) => (path, body, signal, headers) =>
+  call(cluster + path, { method, headers: { 'Content-Type': 'application/json', ...headers }, body: asJson(body), signal });
 export const postAtRoot = (path, body) => call(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: asJson(body) });
 export const post = sender('POST');
 export const put = sender('PUT');
 export const remove = (path) => call(cluster + path, { method: 'DELETE' });
-export const url = (path) => location.origin + cluster + path;
+const url = (path) => location.origin + cluster + path;
 export const topicPath = (topic) => `/topics/${segment(topic)}`;
 
 /** Returns a name as a part of a path. A browser resolves dots even if they are encoded, and would call another route. */
@@ -166,8 +178,8 @@ export function quote(text) {
 
 function curl(flags) {
   if (token) {
-    // People pass such commands on, so the user must take the token from the page's address.
-    return `curl ${flags} -H "Authorization: Bearer \${PAGE_TOKEN:?set it to the token in the address of the page}"`;
+    // People pass such commands on, so the user must take the token from the printed address.
+    return `curl ${flags} -H "Authorization: Bearer \${PAGE_TOKEN:?set it to the token that tidemark page has printed}"`;
   }
   return `curl ${flags}${user ? ` -u ${quote(user)}` : ''}`;
 }

@@ -18,41 +18,46 @@ const main = document.getElementById('main');
 const nav = document.querySelector('nav');
 const menu = extrasButton('Menu');
 let visit = 0;
-let leave = () => {};
+
+/** The shown view, if it takes new parameters of its address without being built again. */
+let staying;
 
 /** Shows the view for the current URL. */
 async function show() {
+  const [path, query = ''] = location.hash.slice(1).split('?');
+  document.querySelector('dialog')?.close();
+  if (staying?.path === path) {
+    await staying.update();
+    return;
+  }
   const current = ++visit;
   const isCurrent = () => current === visit;
+  const leave = () => {
+    staying?.close();
+    staying = undefined;
+  };
   leave();
-  leave = () => {};
-  document.querySelector('dialog')?.close();
   try {
-    const [path, query = ''] = location.hash.slice(1).split('?');
     const [view, ...names] = path.split('/').slice(1).map(decodeURIComponent);
     document.title = names.at(-1) ? `${names.at(-1)} – Tidemark` : 'Tidemark';
+    await connect();
     await loadRights();
     if (!isCurrent()) {
       return;
     }
     updateNavigation(view);
     scrollTo(0, 0);
-    const close = await showView(isCurrent, view, names, new URLSearchParams(query));
-    if (isCurrent()) {
-      leave = close ?? leave;
-    } else {
-      close?.();
-    }
+    await showView(isCurrent, view, names, new URLSearchParams(query), (handlers) => (staying = { path, ...handlers }));
   } catch (error) {
     if (isCurrent()) {
+      leave();
       redraw(main, title('This did not work'), h('p', { class: 'card problem', role: 'alert' }, error.message),
         h('p', {}, h('button', { type: 'button', click: show }, 'Try again')));
     }
   }
 }
 
-/** A view can return a function that ends its requests. */
-function showView(isCurrent, view, [name, child], query) {
+function showView(isCurrent, view, [name, child], query, stays) {
   switch (view) {
     case 'groups':
       return name ? showGroup(main, isCurrent, name) : showGroups(main, isCurrent);
@@ -69,13 +74,14 @@ function showView(isCurrent, view, [name, child], query) {
     case 'overview':
       return showOverview(main, isCurrent);
     default:
-      return view === 'topics' && name ? showTopic(main, isCurrent, name, query) : showTopics(main, isCurrent);
+      return view === 'topics' && name ? showTopic(main, isCurrent, name, stays) : showTopics(main, isCurrent);
   }
 }
 
 function updateNavigation(view) {
   const links = [...nav.children];
   const current = links.find((link) => link.hash === `#/${view}`) ?? links[0];
+  document.getElementById('user').textContent = user && `Logged in as ${user}`;
   links.forEach((link) => (link.ariaCurrent = link === current ? 'page' : null));
   document.getElementById('overview-link').hidden = !hasServer() || !mayOnCluster('DESCRIBE');
   document.getElementById('access-link').hidden = !user || !mayOnCluster('DESCRIBE');
@@ -104,7 +110,7 @@ addEventListener('keydown', (event) => {
   }
 });
 
-await connect();
-document.getElementById('user').textContent = user && `Logged in as ${user}`;
+// Without a connection, the view tries again, and shows the error.
+await connect().catch(() => {});
 await Promise.all([show(), hasGroups().then((known) => (document.getElementById('groups-link').hidden = !known))]);
 document.body.dataset.ready = 'true';

@@ -18,16 +18,8 @@ export class Columns {
   #chosen;
   #offered;
 
-  /**
-   * @param typed the parameter `fields` of the page's address, or null
-   * @param changed called when the user has chosen other columns
-   */
-  constructor(typed, changed) {
-    if (typed !== null) {
-      const names = typed.match(/"(?:[^"\\]|\\.)*"|[^,\s][^,]*/g) ?? [];
-      this.#chosen = [...new Set(names.map((name) => pathOf(textOf(name.trim()))))].filter(isField).slice(0, MAX_FIELDS);
-    }
-    this.changed = changed;
+  constructor(go) {
+    this.go = go;
     this.boxes = h('div');
     this.panel = h('div', { class: 'toolbar chooser', role: 'group', 'aria-label': 'Fields', hidden: true }, this.boxes,
       button('Automatic', () => this.#choose(undefined)), button('Whole values', () => this.#choose([])));
@@ -38,9 +30,11 @@ export class Columns {
     this.begin([], {});
   }
 
-  /** Returns the choice for the address of the page, as `read --fields` takes it. */
-  state() {
-    return this.#chosen?.map(nameOf).map((name) => (/^$|^\s|[,"]|\s$/.test(name) ? quoted(name) : name)).join(',');
+  /** Takes the choice from the field `fields` of the view. */
+  show(typed) {
+    const names = typed?.match(/"(?:[^"\\]|\\.)*"|[^,\s][^,]*/g) ?? [];
+    this.#chosen = typed === undefined ? undefined : [...new Set(names.map((name) => pathOf(textOf(name.trim()))))].filter(isField).slice(0, MAX_FIELDS);
+    this.#offer();
   }
 
   /** Forgets the records of the search before. */
@@ -51,11 +45,14 @@ export class Columns {
     this.firstRow = undefined;
     this.varying = new Set();
     this.filled = new Set();
+    this.hasPlainValues = false;
   }
 
   /** Notes the fields of further records, and which of them have the searched text. */
   learn(records) {
-    for (const record of records.filter((each) => objectText(each, 'value'))) {
+    const objects = records.filter((each) => objectText(each, 'value'));
+    this.hasPlainValues ||= objects.length < records.length;
+    for (const record of objects) {
       const row = new Map();
       for (const { path, json, isColumn } of fieldsOf(record)) {
         if (isColumn && this.seen.size < MAX_FIELDS) {
@@ -83,10 +80,14 @@ export class Columns {
     return this.seen.size ? [...new Set([...[...this.searched].filter((path) => all.includes(path)), ...all])] : [];
   }
 
+  /** Returns the `paths`, and whether values have a column of their own. A value that is no object must stand under no field. */
+  layout() {
+    const paths = this.paths();
+    return { paths, hasValue: !paths.length || this.hasPlainValues };
+  }
+
   #choose(paths) {
-    this.#chosen = paths;
-    this.#offer();
-    this.changed();
+    this.go({ fields: paths?.map(nameOf).map((name) => (/^$|^\s|[,"]|\s$/.test(name) ? quoted(name) : name)).join(',') });
   }
 
   #offer() {

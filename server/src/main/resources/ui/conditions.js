@@ -37,7 +37,7 @@ export function readSearch(typed, fields = new Map()) {
   const found = [...typed.matchAll(pattern)]
     .filter(([, name, , word, comparison]) => name && (word || comparison || fields.has(pathOf(textOf(name)))));
   if (!found.length) {
-    return { conditions: [], search: (isAll(STRING, typed.trim()) ? textOf(typed.trim()) : typed) || undefined, refusal: refusalOf(typed, []) };
+    return { conditions: [], search: (isAll(STRING, typed.trim()) ? textOf(typed.trim()) : typed) || undefined, refusal: refusalOf(typed, [], [typed], fields) };
   }
   const joint = new RegExp(`(?:${AND}|(${OR}))$`, 'i');
   const texts = [typed.slice(0, found[0].index).trim().replace(new RegExp(`(?:${AND})$`, 'i'), '')];
@@ -61,7 +61,7 @@ export function readSearch(typed, fields = new Map()) {
   });
   const textIn = (parts) => textOf(parts.filter(Boolean).join(' '));
   const other = joined.some(Boolean) ? `${shortest.join(' ')} ${quoted(textIn([...texts, ...joined]))}` : undefined;
-  return { conditions, other, search: textIn(texts) || undefined, refusal: refusalOf(typed, conditions) };
+  return { conditions, other, search: textIn(texts) || undefined, refusal: refusalOf(typed, conditions, texts, fields) };
 }
 
 const isKey = ({ path, operator }) => path === 'key' && operator === '=';
@@ -72,13 +72,17 @@ export const needsCase = (condition) => isKey(condition) || condition.operator =
 /** Returns whether a condition asks for a text that has only one spelling, unlike a number or a time. */
 export const equalsText = ({ operator, value }) => operator === '=' && operand(value).startsWith('"') && !isTime(value);
 
-function refusalOf(typed, conditions) {
+/** @param texts the typed words that belong to no condition */
+function refusalOf(typed, conditions, texts, fields) {
   const bare = typed.replace(new RegExp(STRING, 'gu'), '""').replace(/\([^()=<>]*\)/g, '');
   if (/^[^=<>]*[=<>].*\sor\s.*[=<>]/i.test(bare) && /(?:^|\s)\(+[^()=<>]*[=<>]/.test(bare)) {
     return 'Conditions have no parentheses. "and" binds tighter than "or": write a=1 and c=3 or b=2 and c=3.';
   }
-  return conditions.some(isKey) && conditions.some((condition) => condition.beginsAlternative)
-    && 'key= cannot be in an alternative. Search for each alternative on its own.';
+  if (conditions.some(isKey) && conditions.some((condition) => condition.beginsAlternative)) {
+    return 'key= cannot be in an alternative. Search for each alternative on its own.';
+  }
+  return [...texts.map((text) => !isAll(STRING, text.trim()) && unreadBound(text, fields)),
+    ...conditions.map((each) => unclear(each) && (unreadBound(each.value, fields) ?? unclear(each)))].find(Boolean);
 }
 
 /** Returns whether the fields of the records can change how `readSearch` reads this. */
@@ -88,16 +92,16 @@ export function dependsOnFields(typed) {
 }
 
 /** Returns a sentence if a text compares a known field. So its bound is neither a number nor a time. */
-export function unreadBound(text = '', fields = new Map()) {
+function unreadBound(text, fields) {
   const name = [...fields.keys()].flatMap((path) => [path, nameOf(path)])
     .find((each) => each && text.includes(each) && new RegExp(String.raw`(?:^|\s)"?${literally(each)}"? ?(?!<>)[<>]=? ?[^\s=]`, 'u').test(text));
-  return name && `This does not compare ${name}. For that, write a number as 1200.5, and a date as 2026-05-20.`;
+  return name && `The search cannot compare ${name} with that. Write a number as 1200.5, and a date as 2026-05-20.`;
 }
 
-/** Returns a sentence if the value of a condition is probably not what the user means. */
-export const warning = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_SYNTAX.test(value)
+/** Returns a sentence if the value of a condition looks like syntax. Double quotes say that the text is meant. */
+const unclear = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_SYNTAX.test(value)
   && `In the condition for ${nameOf(path)}, the value is ${value}. Write "and" between conditions, one of = != < <= > >= in each, `
-  + 'and only double quotes around a value.';
+  + 'and only double quotes around a value. If you mean this value, put it in double quotes.';
 
 /** Returns the parameters `key` and `filters` of a range. */
 export function parameters(conditions, ignoresCase) {

@@ -34,6 +34,7 @@ export function consumersPanel(topic, allowed, selectedTime) {
   });
   const listing = new Listing({
     noun: 'consumer',
+    parameter: false,
     columns: ['Name', 'Kind', 'State', numeric('Lag'), ACTIONS],
     text: (consumer) => consumer.name,
     cells: (consumer) => consumer.cells(),

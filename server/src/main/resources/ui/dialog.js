@@ -22,6 +22,9 @@ export const reportProblem = (text) => flash('notice', text);
  * shows why.
  *
  * @param {object} question
+ * @param {string} question.title
+ * @param {unknown} question.content
+ * @param {boolean} [question.isDangerous]
  * @param {string} question.verb the label of the button that confirms
  * @param {() => Promise<string>} question.change makes the change, and returns a sentence that reports it
  * @param {() => unknown} question.after shows the new state

@@ -46,6 +46,21 @@ export const checkbox = (label, properties) => h('label', { class: 'check' }, h(
 /** Returns a link to the view of one thing, such as `link('topics', 'orders')`. */
 export const link = (view, ...names) => h('a', { href: `#/${view}/${names.map(encodeURIComponent).join('/')}` }, names.at(-1));
 
+/** Returns a parameter of the address; empty if it has none. */
+export const parameter = (name) => new URLSearchParams(location.hash.replace(/^[^?]*/, '')).get(name) ?? '';
+
+/** Sets a parameter of the address without a step in the history. An empty value removes it. */
+export function setParameter(name, value) {
+  const [path, rest] = location.hash.split('?');
+  const query = new URLSearchParams(rest);
+  if (value) {
+    query.set(name, value);
+  } else {
+    query.delete(name);
+  }
+  history.replaceState(null, '', `${path || '#/'}${query.size ? '?' : ''}${query}`);
+}
+
 /** Returns a list of names with their values. Entries that are false are left out. */
 export const facts = (entries) =>
   h('dl', { class: 'facts' }, entries.filter(Boolean).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));

@@ -2,25 +2,78 @@
 
 import { readCommand, WITH_LOGIN } from './command.js';
 import { CSV_HEADER, csvLine } from './csv.js';
+import { button, h, redraw } from './dom.js';
 import { count, size } from './format.js';
-import { rangePages } from './reader.js';
+import { committedFrom, rangePages } from './reader.js';
 import { addUncompared, notCompared } from './search.js';
+import { selectionKey } from './view.js';
 
 /** The browser keeps the whole file in memory. */
 const MAX_BYTES = 50_000_000;
 
 const FORMATS = {
-  jsonl: { type: 'application/x-ndjson', header: '', line: (record) => `${JSON.stringify(record)}\n` },
-  csv: { type: 'text/csv', header: CSV_HEADER, line: csvLine },
+  jsonl: { name: 'JSON Lines', type: 'application/x-ndjson', header: '', line: (record) => `${JSON.stringify(record)}\n` },
+  csv: { name: 'CSV', type: 'text/csv', header: CSV_HEADER, line: csvLine },
 };
 
-/**
- * Returns a file, and a report for the user. If the file is full, the result also has a command that reads all records.
- *
- * @param query the parameters `from`, `to`, `partition`, `key`, `filters`, `decimal_mark`, `search` and `ignore_case` of a range
- * @param format jsonl or csv
- */
-export async function exportRecords(topic, query, format, { signal, progress, waiting, maxBytes = MAX_BYTES } = {}) {
+/** The buttons that save the records of the view. */
+export class Export {
+  #open = new AbortController();
+
+  /** @param refresh draws the view from the records that exist now, and returns its scene */
+  constructor(topic, refresh) {
+    this.topic = topic;
+    this.refresh = refresh;
+    this.buttons = ['csv', 'jsonl'].map((format) => button(`Export ${FORMATS[format].name}`, () => this.#export(format)));
+    this.status = h('p', { class: 'caption export', 'aria-live': 'polite' });
+  }
+
+  prepare(view) {
+    if (selectionKey(view) !== this.selection && !this.isRunning) {
+      this.status.textContent = '';
+    }
+    this.selection = selectionKey(view);
+  }
+
+  load(scene) {
+    this.buttons.forEach((each) => (each.disabled = !canExport(scene)));
+  }
+
+  close() {
+    this.#open.abort();
+  }
+
+  async #export(format) {
+    if (this.isRunning) {
+      return;
+    }
+    const progress = (records) => (this.status.textContent = `Exporting: ${count(records, 'record')}…`);
+    const waiting = (text) => (this.status.textContent = `Exporting: ${text}`);
+    this.isRunning = true;
+    progress(0);
+    try {
+      // The file gets the records that exist now, so the table and the time line must show these too.
+      const scene = await this.refresh();
+      if (!canExport(scene) || (scene.error && scene.view.offset !== undefined)) {
+        throw scene.error ?? new Error(scene.reading.refusal || 'Stop the live view first.');
+      }
+      const { file, report, command } = await exportRecords(this.topic, scene, format, { signal: this.#open.signal, progress, waiting });
+      const link = h('a', { href: URL.createObjectURL(file), download: file.name });
+      link.click();
+      setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+      redraw(this.status, report, command && h('code', {}, command));
+    } catch (error) {
+      this.status.textContent = `The export failed. ${error.message}`;
+    } finally {
+      this.isRunning = false;
+    }
+  }
+}
+
+const canExport = ({ view, reading, partitions }) => !view.live && !reading.refusal && (view.partition ?? 0) < partitions.length;
+
+/** Returns a file, and a report for the user. If the file is full, the result also has a command that reads all records. */
+async function exportRecords(topic, { view, range, partitions }, format, { signal, progress, waiting }) {
   const { type, header, line } = FORMATS[format];
   const encoder = new TextEncoder();
   const parts = [encoder.encode(header)];
@@ -30,12 +83,15 @@ export async function exportRecords(topic, query, format, { signal, progress, wa
   let uncompared;
   let heldBack;
   const result = (note, command) => ({
-    file: new File(parts, `${topic}${command || hasGaps ? '-incomplete' : ''}.${format}`, { type }),
+    file: new File(parts, `${topic}${command || hasGaps || aboutHeldBack(heldBack) ? '-incomplete' : ''}.${format}`, { type }),
     report: `Exported ${count(written, 'committed record')}${notCompared(uncompared)}.`
       + `${hasGaps ? ' Some are missing: they are too large for HTTP, or were deleted during the export.' : ''}${aboutHeldBack(heldBack)}${note}`,
     command,
   });
-  for await (const page of rangePages(topic, { ...query, isolation_level: 'read_committed' }, signal, waiting)) {
+  const pages = view.offset === undefined
+    ? rangePages(topic, { ...range, isolation_level: 'read_committed' }, signal, waiting)
+    : committedFrom(topic, partitions[view.partition], view.offset, signal);
+  for await (const page of pages) {
     const whole = page.data.filter((record) => !record.too_large);
     uncompared = addUncompared(uncompared, page.uncompared);
     heldBack ??= page.held_back?.filter((held) => held.may_be_in_range);
@@ -43,13 +99,13 @@ export async function exportRecords(topic, query, format, { signal, progress, wa
     for (const record of whole) {
       const part = encoder.encode(line(record));
       bytes += part.length;
-      if (bytes > maxBytes) {
-        return result(` There are more, but an export ends at ${size(maxBytes)}. This command reads all${WITH_LOGIN}:`, readCommand(topic, query, format));
+      if (bytes > MAX_BYTES) {
+        return result(` There are more, but an export ends at ${size(MAX_BYTES)}. This command reads all${WITH_LOGIN}:`, readCommand(topic, { ...range, offset: view.offset }, format));
       }
       parts.push(part);
       written += 1;
     }
-    progress?.(written);
+    progress(written);
   }
   return result('');
 }

@@ -89,18 +89,19 @@ export function groupResetButton(group, topic, allowedOnTopic, after, selectedTi
     topic,
     isolation: 'read_uncommitted',
     positions: () => positions(name, topic),
-    move: (partitions) => post(`${groupPath(name)}/offsets:reset`, { topic_name: topic, partitions }),
+    // A group without members does not move by itself, so it needs no `forward_only`.
+    move: (targets) => post(`${groupPath(name)}/offsets:reset`,
+      { topic_name: topic, partitions: targets.map(({ partition_id: id, offset }) => ({ partition_id: id, offset })) }),
   };
   return may(group, 'READ') && allowedOnTopic.includes('READ')
     && button('Reset…', () => askForReset(consumer, after, selectedTime?.()), { 'aria-label': `Reset ${name} in ${topic}` });
 }
 
 async function positions(id, topic) {
-  const [group, lags] = await Promise.all([get(groupPath(id)), backlog(id)]);
-  if (group.consumer_count > 0) {
+  if ((await get(groupPath(id))).consumer_count > 0) {
     throw new Error(HAS_MEMBERS);
   }
-  return lags.filter((lag) => lag.topic_name === topic && hasCommit(lag))
+  return (await backlog(id)).filter((lag) => lag.topic_name === topic && hasCommit(lag))
     .map((lag) => ({ partition: lag.partition_id, next: lag.current_offset, lag: lag.lag }));
 }
 

@@ -1,4 +1,4 @@
-import { button, h, redraw, table, tableRow } from './dom.js';
+import { button, h, parameter, redraw, setParameter, table, tableRow } from './dom.js';
 import { count, number } from './format.js';
 
 const PAGE = 100;
@@ -26,11 +26,20 @@ export class Listing {
    * @param {(entry) => Promise<Array>} [options.moreCells] the other cells, which need requests
    * @param {string} options.empty what to say if there are no entries
    * @param {Array} [options.tools] controls beside the filter
+   * @param {string | false} [options.parameter] the parameter of the address that has the filter
    */
   constructor(options) {
-    const { noun, columns, empty, tools } = options;
+    const { noun, columns, empty, tools, parameter: name = 'filter' } = options;
     this.#options = options;
-    this.filter = h('input', { type: 'search', placeholder: `Filter ${noun}s`, 'aria-label': `Filter ${noun}s`, input: () => this.#draw(PAGE) });
+    this.filter = h('input', {
+      type: 'search', placeholder: `Filter ${noun}s`, 'aria-label': `Filter ${noun}s`, value: name && parameter(name),
+      input: () => {
+        if (name) {
+          setParameter(name, this.filter.value);
+        }
+        this.#draw(PAGE);
+      },
+    });
     this.status = h('span', { class: 'quiet', role: 'status' }, 'Loading…');
     this.table = table(columns, []);
     this.empty = h('p', { class: 'quiet', hidden: true }, empty);

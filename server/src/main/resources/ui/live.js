@@ -1,65 +1,66 @@
-/** Follows the new records of a topic: with the event stream of a server, or else by polling. */
+/** Follows the new records of a topic. Each request goes on where the last answer has ended, so an outage hides nothing. */
 
-import { curlEvents, curlGet, post, token, topicPath, url, withQuery } from './api.js';
-import { parseAnswer } from './decoded.js';
+import { curlEvents, curlGet, post, token, topicPath, withQuery } from './api.js';
+import { AS_SHOWN, matchesBetween } from './reader.js';
 
 const PAUSE_MS = 1000;
+const SHORTEST_PAUSE_MS = 50;
+const REASONS = { 40403: 'The topic is gone.', PAGE_TOKEN_REFUSED: 'The topic was deleted and created again, or restored.' };
+
+/** Only a server waits for new records, because Lambda bills the time that a function waits. */
+const WAIT_MS = token ? 0 : 15_000;
 
 /**
  * Follows until the signal aborts. Returns a function that gives the curl command for the same records.
  *
- * @param on has `arrived(records, uncompared)` for each page, `interrupted()` for a lost connection, and `ended(reason)`
+ * @param on has `arrived(page)`, `interrupted()` for a lost connection, and `ended(reason)`
  */
-export function follow(topic, query, limit, signal, on) {
+export function follow(topic, scene, limit, signal, on) {
   const path = `${topicPath(topic)}/records`;
-  const startPolling = () => poll(`${path}:read`, { ...query, follow: true, limit }, signal, on);
-  if (token) {
-    startPolling();
-    return () => curlGet([withQuery(path, { ...query, follow: true })]);
-  }
-  stream(withQuery(path, { ...query, limit }), signal, on, startPolling);
-  return () => curlEvents(withQuery(path, query));
+  const query = { ...scene.filter, page_token: 'latest', ...AS_SHOWN };
+  poll(topic, scene, { ...query, follow: true, limit }, signal, on);
+  return () => (token ? curlGet([withQuery(path, { ...query, follow: true })]) : curlEvents(withQuery(path, query)));
 }
 
-/** @param refused is called if the stream does not open. A browser does not tell why, and it may only be a quota. */
-function stream(path, signal, on, refused) {
-  const events = new EventSource(url(path));
-  signal.addEventListener('abort', () => events.close());
-  // After a lost connection, the server repeats the records since its last checkpoint. So they wait for the next one.
-  let waiting = [];
-  let closed = refused;
-  events.onopen = () => (closed = () => on.ended('The server ended the live view'));
-  events.onmessage = (event) => waiting.push(parseAnswer(event.data));
-  events.addEventListener('checkpoint', (event) => on.arrived(waiting.splice(0), JSON.parse(event.data).uncompared));
-  events.onerror = () => {
-    waiting = [];
-    if (events.readyState === EventSource.CLOSED) {
-      closed();
-    } else {
-      on.interrupted();
-    }
-  };
-}
-
-/** Pauses here and not with `max_wait_ms`, because Lambda bills the time that a function waits. */
-async function poll(path, query, signal, on) {
+async function poll(topic, { filter, partitions, error: firstError }, query, signal, on) {
+  const known = new Map(partitions.map((partition) => [partition.partition_id, partition.high_watermark]));
+  let hasFailed = Boolean(firstError);
   while (!signal.aborted) {
     let pauseMs = PAUSE_MS;
     try {
-      const page = await post(path, query, signal);
+      const isFirst = query.page_token === 'latest';
+      const page = await post(`${topicPath(topic)}/records:read`, { ...query, max_wait_ms: isFirst || hasFailed ? 0 : WAIT_MS }, signal);
+      if (isFirst && hasFailed) {
+        await catchUp(topic, filter, known, page.end_offsets, signal, on);
+      }
+      signal.throwIfAborted();
       query.page_token = page.next_page_token;
-      pauseMs = page.caught_up ? (page.retry_after_ms ?? PAUSE_MS) : 0;
-      on.arrived(page.data, page.uncompared);
+      hasFailed = false;
+      pauseMs = page.caught_up ? Math.max(SHORTEST_PAUSE_MS, WAIT_MS ? 0 : page.retry_after_ms ?? PAUSE_MS) : 0;
+      on.arrived(page);
     } catch (error) {
       if (signal.aborted) {
         return;
       }
-      if (error.status >= 400 && error.status < 500 && error.status !== 429) {
-        on.ended(`${error.message} The live view ended`);
+      // An error without a code is that of a proxy, which can answer anything during a restart.
+      if (error.code && error.status < 500 && !error.isTemporary) {
+        on.ended(REASONS[error.errorName] ?? REASONS[error.code] ?? error.message);
         return;
       }
+      hasFailed = true;
       on.interrupted();
     }
     await new Promise((resume) => setTimeout(resume, pauseMs));
+  }
+}
+
+/** Reads what was written between the last ends that the page has seen and its first answer. Moves those ends on. */
+async function catchUp(topic, filter, known, ends, signal, on) {
+  for (const { partition_id: partition, offset: end } of ends) {
+    for await (const page of matchesBetween(topic, { ...filter, partition }, known.get(partition) ?? 0, end, signal)) {
+      signal.throwIfAborted();
+      page.data.forEach((record) => known.set(partition, record.offset + 1));
+      on.arrived(page);
+    }
   }
 }

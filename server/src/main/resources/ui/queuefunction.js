@@ -3,10 +3,15 @@
 import { post, put, remove } from './api.js';
 import { ask, reportDone } from './dialog.js';
 import { button, card, checkbox, facts, field, h, textInput } from './dom.js';
-import { count, moment, number } from './format.js';
+import { age, count, moment, number } from './format.js';
 import { mayOnCluster } from './rights.js';
 
 const STATES = { IDLE: 'idle', RUNNING: 'running', WAITING: 'waiting, because its last call was refused or lost', PAUSED: 'paused' };
+
+/** Returns the state of a queue's function with its last error, for a list. */
+export const functionState = ({ function: current }) => current && [
+  h('span', { class: current.state === 'WAITING' && 'problem' }, { PAUSED: 'paused', WAITING: 'failing' }[current.state] ?? 'active'),
+  current.last_error && h('span', { class: 'problem error' }, `Last error ${age(Date.parse(current.last_error_time))}: ${current.last_error}`)];
 
 /** Returns the card of a queue's function; false if there is none, and the user may not set one. */
 export function functionCard(queue, path, allowedOnTopic, after) {

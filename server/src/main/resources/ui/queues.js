@@ -5,12 +5,13 @@ import { ask } from './dialog.js';
 import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
 import { count, duration, number, roughDuration, sum } from './format.js';
 import { Listing } from './listing.js';
-import { functionCard } from './queuefunction.js';
+import { functionCard, functionState } from './queuefunction.js';
 import { askForReset, seekEach } from './reset.js';
-import { groupRights, lacking, topicRights } from './rights.js';
+import { groupRights, lacking, mayCreateQueues, topicRights } from './rights.js';
 import { consumerFields } from './topics.js';
 
 const pathOf = (queue) => `${topicPath(queue.topic_name)}/queues/${segment(queue.group_id)}`;
+const FIRST_WAIT_MS = 10_000;
 const age = ({ lag_seconds: seconds }) => (seconds ? roughDuration(seconds * 1000) : '');
 
 /** Shows the queues of all topics. */
@@ -21,16 +22,16 @@ export async function showQueues(main, isCurrent) {
   }
   const listing = new Listing({
     noun: 'queue',
-    columns: ['Queue', 'Topic', ...['Lag', 'Held', 'Dead letters', 'Waiting'].map(numeric)],
+    columns: ['Queue', 'Topic', ...['Lag', 'Held', 'Dead letters', 'Waiting'].map(numeric), 'Function'],
     text: (each) => `${each.group_id} ${each.topic_name}`,
     cells: (each) => [link('queues', each.topic_name, each.group_id), link('topics', each.topic_name)],
     moreCells: async (each) => {
       const found = await get(pathOf(each));
-      return [found.lag, found.held, found.dead_letters, found.waiting].map((value) => (value === null ? undefined : number(value)));
+      return [...[found.lag, found.held, found.dead_letters, found.waiting].map((value) => (value === null ? undefined : number(value))), functionState(found)];
     },
     empty: `There are no queues${user ? ' that you may see' : ''}. In a queue, workers share the records of a topic; see "tidemark queues --help".`,
   });
-  redraw(main, title('Queues', { tools: button('New queue…', askToCreate) }), card(listing.element));
+  redraw(main, title('Queues', { tools: mayCreateQueues() && button('New queue…', askToCreate) }), card(listing.element));
   await listing.show(names);
 }
 
@@ -72,7 +73,7 @@ export async function showQueue(main, isCurrent, topic, group) {
 /** Returns the state, the lag and the button of a queue, for the list of a topic's consumers. `selectedTime` is a function. */
 export async function queueCells(name, allowedOnTopic, after, selectedTime) {
   const [queue, onGroup] = await Promise.all([get(pathOf(name)), groupRights(name.group_id)]);
-  return [`${number(queue.held)} held`, count(queue.lag, 'record'), onGroup.includes('READ') && allowedOnTopic.includes('READ')
+  return [[`${number(queue.held)} held`, queue.function && [', function ', functionState(queue)]], count(queue.lag, 'record'), onGroup.includes('READ') && allowedOnTopic.includes('READ')
     && button('Reset…', () => askForReset(asConsumer(queue), after, selectedTime()), { 'aria-label': `Reset ${queue.group_id}, the queue` })];
 }
 
@@ -113,12 +114,32 @@ function askForWait(queue, after) {
 }
 
 async function askToCreate() {
-  const { topic, name, start, fields } = await consumerFields();
+  const { topic, name, start, fields } = await consumerFields('READ');
   const letters = checkbox('Keep records that are given up as dead letters', { checked: true });
-  const waits = checkbox('Wait 10 seconds before a failed record comes again', { checked: true });
+  const waits = checkbox(`Wait ${duration(FIRST_WAIT_MS)} before a failed record comes again`, { checked: true });
+  const kept = h('div', { class: 'effect', role: 'status' });
+  let shown = {};
+
+  /** The group's own settings replace the boxes, because a new queue does not change them. Returns whether they are new. */
+  async function showGroup() {
+    const group = name.value.trim();
+    const found = await settingsOf(group);
+    const isNew = found.letters !== shown.letters || found.wait !== shown.wait;
+    if (group === name.value.trim()) {
+      shown = found;
+      letters.parentElement.hidden = found.letters !== undefined;
+      waits.parentElement.hidden = found.wait !== undefined;
+      const own = [found.letters !== undefined && lettersText(found.letters), found.wait !== undefined && waitText(Number(found.wait))].filter(Boolean);
+      redraw(kept, own.length > 0 && `The group ${group} has these settings for all its queues, and keeps them: ${own.join(', and ')}.`,
+        found.isUnknown && 'You may not see the configs of this group. If it has these settings already, it keeps its own.');
+    }
+    return isNew;
+  }
+
+  name.addEventListener('input', () => showGroup().catch(() => {})); // Create reads them again, and shows the error
   ask({
     title: 'New queue',
-    content: [fields, h('div', {}, letters), h('div', {}, waits)],
+    content: [fields, h('div', {}, letters), h('div', {}, waits), kept],
     verb: 'Create',
     change: async () => {
       const group = name.value.trim();
@@ -129,11 +150,29 @@ async function askToCreate() {
       if (await getIfKnown(path)) {
         throw new Error('This topic has a queue with this name already.');
       }
-      await put(path, { start: start.value, dead_letters: letters.control.checked, retry_backoff_ms: waits.control.checked ? 10_000 : undefined });
-      return `Created the queue ${group}.`;
+      if (await showGroup()) {
+        throw new Error('The group has other settings than the form has shown. Read them, and then confirm.');
+      }
+      // Both are always sent, so that no default of the API decides.
+      const queue = await put(path, { start: start.value, dead_letters: letters.control.checked, retry_backoff_ms: waits.control.checked ? FIRST_WAIT_MS : 0 });
+      return `Created the queue ${group}, with ${lettersText(queue.dead_letter_topic)}, and ${waitText(queue.retry_backoff_ms)}.`;
     },
     after: () => (location.hash = link('queues', topic.value, name.value.trim()).hash),
   });
+}
+
+const lettersText = (topic) => (topic ? `dead letters in ${topic}` : 'no dead letters');
+const waitText = (ms) => `${ms ? `a wait of ${duration(ms)}` : 'no wait'} after a failure`;
+
+/** Returns the dead-letter topic and the wait of a group, if it has set them. */
+async function settingsOf(group) {
+  const allowed = group ? await groupRights(group) : [];
+  if (!allowed.includes('DESCRIBE_CONFIGS')) {
+    return { isUnknown: allowed.includes('READ') };
+  }
+  const { data: configs } = await get(`/groups/${segment(group)}/configs`);
+  const own = (name) => configs.find((config) => config.name === name && !config.is_default)?.value;
+  return { letters: own('errors.deadletterqueue.topic.name'), wait: own('tidemark.retry.backoff.ms') };
 }
 
 function askToDelete(queue) {

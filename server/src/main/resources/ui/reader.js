@@ -4,6 +4,7 @@
  */
 
 import { curlGet, get, patiently, post, topicPath, withQuery } from './api.js';
+import { iso } from './format.js';
 import { Remainder } from './remainder.js';
 
 /** The table also shows the records of open transactions, and marks those of aborted ones. */
@@ -75,6 +76,35 @@ export function fromOffset(topic, partition, offset, pageSize, signal) {
     },
     command: () => curlGet([partitionPath(topic, partition.partition_id, { offset: start, limit: taken || pageSize })]),
   };
+}
+
+/** Yields the committed records of the same place, in pages like those of a range. */
+export async function* committedFrom(topic, partition, offset, signal) {
+  const { partition_id: id, log_start_offset: first, last_stable_offset: stable, high_watermark: end } = partition;
+  yield { data: [], held_back: [{ partition_id: id, offsets: Math.max(0, end - Math.max(offset, stable)), may_be_in_range: true }] };
+  yield* pagesBetween(topic, id, Math.max(offset, first), stable, { isolation_level: 'read_committed', limit: undefined }, signal);
+}
+
+/** Returns the record at an offset; undefined if there is none. */
+export async function recordAt(topic, partition, offset, signal) {
+  return (await forward(topic, partition, offset, offset + 1, 1, signal).next()).value;
+}
+
+/** Yields pages with the records between two offsets that meet a filter. Only a range has filters, so this finds their times first. */
+export async function* matchesBetween(topic, filter, start, end, signal) {
+  if (start >= end) {
+    return;
+  }
+  const { log_start_offset: first } = await get(`${topicPath(topic)}/partitions/${filter.partition}`, signal);
+  let [oldest, newest] = [Infinity, -Infinity];
+  for await (const { data } of pagesBetween(topic, filter.partition, Math.max(start, first), end, { limit: undefined }, signal)) {
+    data.forEach(({ timestamp }) => ([oldest, newest] = [Math.min(oldest, timestamp), Math.max(newest, timestamp)]));
+  }
+  if (oldest <= newest) {
+    for await (const page of rangePages(topic, { ...filter, from: iso(oldest) || undefined, to: iso(newest + 1) || undefined }, signal)) {
+      yield { ...page, data: page.data.filter(({ offset }) => offset >= start && offset < end) };
+    }
+  }
 }
 
 const partitionPath = (topic, partition, query) =>

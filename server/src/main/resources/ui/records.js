@@ -1,16 +1,16 @@
-import { get, topicPath } from './api.js';
 import { columnName, Columns } from './columns.js';
 import { readCommand, WITH_LOGIN } from './command.js';
 import { button, copyButton, extrasButton, h, options, redraw } from './dom.js';
-import { exportRecords } from './export.js';
 import { focusOn } from './focus.js';
-import { count, iso } from './format.js';
+import { count, number } from './format.js';
 import { hintsFor } from './hints.js';
 import { follow } from './live.js';
-import { AS_SHOWN, fromOffset, range } from './reader.js';
+import { OpenedRecords } from './opened.js';
+import { fromOffset, range } from './reader.js';
 import { leftTo } from './remainder.js';
 import { recordRow } from './row.js';
-import { addUncompared, isSearch, notCompared, SearchBox } from './search.js';
+import { addUncompared, isSearch, notCompared } from './search.js';
+import { hasTime, selectionKey } from './view.js';
 
 const PAGE = 100;
 
@@ -20,50 +20,45 @@ const MAX_REQUESTS = 5;
 /** A request reads about 64 MB, so the page would stop to ask before it has searched this much. */
 const LARGE_SEARCH_BYTES = MAX_REQUESTS * 64_000_000;
 
-const ORDERS = { newest: 'Newest first', time: 'Oldest first' };
+/** The API follows the offsets, and a late record has an old time. So these names claim no order of times. */
+const ORDERS = { newest: 'Last written first', time: 'As written' };
+
+/** A span of time is read like a story, from its beginning. */
+const orderOf = (view) => view.order ?? (view.offset !== undefined || (hasTime(view) && !view.search) ? 'time' : 'newest');
 
 /** The live view drops its oldest rows beyond these limits. */
 const MAX_LIVE_ROWS = 500;
 const MAX_LIVE_CHARACTERS = 10_000_000;
 
-/** The table of records, with search, live view and export. */
+/** The table of records, with its controls and the live view. */
 export class RecordTable {
   /** Ends the requests for what the table shows now. */
   #reading = new AbortController();
-  #open = new AbortController();
 
-  /** The record of each row, and the paths of the columns that the rows have. */
+  /** The record of each row, and the columns that the rows have. */
   #records = new WeakMap();
-  #paths = [];
+  #layout;
 
-  /**
-   * @param state the parameters of the page's address, as URLSearchParams
-   * @param changed called when the user has chosen another search, order, partition or column
-   */
-  constructor(topic, partitions, state, changed) {
+  /** Which records the user has chosen, and what was read for that choice. */
+  #chosen;
+  #loaded;
+
+  /** @param search and `exports` are the parts that stand among the table's controls */
+  constructor(topic, go, search, exports) {
     this.topic = topic;
-    this.partitions = partitions;
-    this.changed = changed;
-    this.search = new SearchBox(topic, () => this.#chooseSearch());
-    this.search.restore(state);
-    this.columns = new Columns(state.get('fields'), () => {
-      this.#drawColumns();
-      changed();
-    });
-    this.chosenOrder = Object.keys(ORDERS).find((order) => order === state.get('order'));
-    this.order = h('select', { 'aria-label': 'Order', change: () => this.#chooseOrder() }, options(ORDERS));
-    this.partition = h('select', { 'aria-label': 'Partition', change: () => this.#choosePartition() },
-      h('option', { value: '' }, 'All partitions'),
-      partitions.map(({ partition_id: id }) => h('option', { value: id }, `Partition ${id}`)));
-    this.partition.hidden = partitions.length === 1;
+    this.search = search;
+    this.columns = new Columns(go);
+    this.opened = new OpenedRecords(topic, go);
+    const numberIn = (input) => (input.value ? Math.floor(input.value) : undefined);
+    this.order = h('select', { 'aria-label': 'Order', change: () => go({ order: this.order.value }) }, options(ORDERS));
+    this.partition = h('select', { 'aria-label': 'Partition', hidden: true, change: () => go({ partition: numberIn(this.partition) }) },
+      h('option', { value: '' }, 'All partitions'));
     this.offset = h('input', {
-      type: 'number', min: 0, placeholder: 'Offset', 'aria-label': 'Begin at offset', change: () => this.#chooseOffset(),
+      type: 'number', min: 0, max: 999_999_999_999_999, placeholder: 'Offset', 'aria-label': 'Begin at offset',
+      change: () => this.offset.reportValidity() && go({ offset: numberIn(this.offset) }),
     });
-    this.followButton = h('button', { type: 'button', class: 'quiet-button', 'aria-pressed': 'false', click: () => this.#toggleFollow() }, 'Follow live');
-    this.exportChoice = h('select', { 'aria-label': 'Export', change: () => this.#export() },
-      h('option', { value: '' }, 'Export…'), h('option', { value: 'csv' }, 'CSV'), h('option', { value: 'jsonl' }, 'JSON Lines'));
-    this.exportStatus = h('p', { class: 'caption export', 'aria-live': 'polite' });
-    this.status = h('p', { class: 'caption', role: 'status' }, 'Loading…');
+    this.followButton = h('button', { type: 'button', class: 'quiet-button', 'data-key': 'follow', click: () => go({ live: !this.view.live }) });
+    this.status = h('p', { class: 'caption', role: 'status' });
     this.indexHint = h('p', { class: 'caption index-hint', hidden: true },
       'This search for a key scans the topic. An index makes it faster: set ', h('code', {}, 'tidemark.key.index'), ' to true in Settings.');
     this.left = h('span');
@@ -71,101 +66,88 @@ export class RecordTable {
     this.remainder = h('p', { class: 'caption remainder', hidden: true }, this.left, this.offer);
     this.hints = h('p', { class: 'caption problem hints', 'aria-live': 'polite' });
     this.head = h('tr');
-    this.body = h('tbody');
-    this.more = button('', () => this.#reporting(() => this.#load()), { class: false, hidden: true });
+    this.body = h('tbody', { click: (event) => this.#clicked(event) });
+    this.more = button('', () => this.#reporting(() => this.#addPage()), { class: false, hidden: true });
     this.element = h('div', {},
-      h('div', { class: 'toolbar' }, this.search.input, extrasButton('Options'),
-        h('div', { class: 'extra' }, this.search.ignoreCase, this.order, this.partition, this.offset, this.followButton, this.exportChoice)),
-      this.search.hint,
-      this.search.uncompared,
+      h('div', { class: 'toolbar' }, search.input, extrasButton('Options'),
+        h('div', { class: 'extra' }, search.ignoreCase, this.order, this.partition, this.offset, this.followButton)),
+      search.hint,
+      search.uncompared,
       this.hints,
       this.indexHint,
-      this.exportStatus,
+      exports.status,
       h('div', { class: 'above-records' }, this.status,
-        h('div', { class: 'extra' }, copyButton('Copy query as curl', () => this.command())), this.columns.button),
+        h('div', { class: 'extra' }, exports.buttons, copyButton('Copy query as curl', () => this.command())), this.columns.button),
       this.columns.panel,
       this.remainder,
+      this.opened.element,
       h('div', { class: 'scroller' }, h('table', { class: 'records' }, h('thead', {}, this.head), this.body)),
       this.more);
   }
 
-  /** Shows the records of a span of time, or the newest ones. */
-  async show(selection) {
-    this.selection = selection;
-    this.offset.value = '';
-    await this.#restart();
+  prepare(view) {
+    if (view.offset !== this.view?.offset || document.activeElement !== this.offset) {
+      this.offset.value = view.offset ?? '';
+    }
+    this.view = view;
+    this.partition.value = view.partition ?? '';
+    this.order.value = orderOf(view);
+    this.order.disabled = Boolean(view.live);
+    this.followButton.ariaPressed = String(Boolean(view.live));
+    this.followButton.textContent = view.live ? 'Stop' : 'Follow live';
+    if (selectionKey(view) + orderOf(view) !== this.#chosen) {
+      this.#chosen = selectionKey(view) + orderOf(view);
+      this.#begin();
+    }
+    this.columns.show(view.fields);
+    this.#learn([]);
+    this.#drawOpened();
   }
 
-  /** Ends all requests. */
+  async load(scene) {
+    const { view, partitions } = scene;
+    this.scene = scene;
+    this.partition.append(...partitions.slice(this.partition.length - 1).map(({ partition_id: id }) => h('option', { value: id }, `Partition ${id}`)));
+    this.partition.value = view.partition ?? '';
+    this.partition.hidden = partitions.length === 1 && !view.partition;
+    const wanted = JSON.stringify([scene.range, !view.live && scene.stamp]);
+    if (wanted === this.#loaded) {
+      return;
+    }
+    const signal = this.#begin();
+    this.#loaded = wanted;
+    await this.#reporting(async () => {
+      if (scene.reading.refusal || view.partition >= partitions.length) {
+        throw new Error(scene.reading.refusal || `The topic has no partition ${view.partition}.`);
+      }
+      if (view.live) {
+        this.#follow(signal);
+      } else {
+        this.source = this.#source(signal);
+        this.command = this.source.command;
+        await this.#addPage();
+      }
+    });
+  }
+
   close() {
-    this.search.close();
     this.#reading.abort();
-    this.#open.abort();
-  }
-
-  /** Returns which records the user has chosen, as parameters of a range without its times. */
-  filter() {
-    return { partition: this.partition.value || undefined, ...this.search.query() };
-  }
-
-  /** Returns what the user has entered, as parameters for the address of the page. */
-  state() {
-    return { ...this.search.state(), order: this.chosenOrder, fields: this.columns.state() };
-  }
-
-  #query() {
-    return { from: this.selection && iso(this.selection.from), to: this.selection && iso(this.selection.to), ...this.filter() };
-  }
-
-  #choosePartition() {
-    if (!this.partition.value) {
-      this.offset.value = '';
-    }
-    return this.#refresh();
-  }
-
-  #chooseOffset() {
-    if (this.offset.value) {
-      this.partition.value ||= '0';
-      this.search.clear();
-    }
-    this.changed();
-    return this.#restart();
-  }
-
-  #chooseSearch() {
-    this.offset.value = '';
-    return this.#refresh();
-  }
-
-  #chooseOrder() {
-    this.chosenOrder = this.order.value;
-    this.offset.value = '';
-    return this.#refresh();
-  }
-
-  #refresh() {
-    this.changed();
-    return this.isLive ? this.#follow() : this.#restart();
   }
 
   /** Ends the requests for the old content, and returns the signal for the new one. */
-  #begin(isLive) {
+  #begin() {
     this.#reading.abort();
     this.#reading = new AbortController();
-    this.isLive = isLive;
-    this.marked = this.search.query();
+    this.#loaded = undefined;
     this.search.answered(false);
-    this.followButton.setAttribute('aria-pressed', isLive);
-    this.followButton.textContent = isLive ? 'Stop' : 'Follow live';
-    this.order.disabled = isLive;
-    this.#enableExport();
+    this.status.textContent = 'Loading…';
     this.more.hidden = true;
     this.indexHint.hidden = true;
     this.remainder.hidden = true;
     this.offer.replaceChildren();
     this.source = undefined;
     this.shown = 0;
+    this.hasAnswer = false;
     this.uncompared = undefined;
     this.#countUncompared(undefined);
     this.hints.textContent = '';
@@ -181,6 +163,7 @@ export class RecordTable {
       await read();
     } catch (error) {
       if (!signal.aborted) {
+        this.#loaded = undefined;
         this.status.textContent = error.message;
         // Only a range keeps its place after an error.
         this.more.hidden = !(error.isTemporary && this.source?.remainder);
@@ -192,34 +175,17 @@ export class RecordTable {
     }
   }
 
-  async #restart() {
-    const signal = this.#begin(false);
-    this.status.textContent = 'Loading…';
-    await this.#reporting(async () => {
-      const source = await this.#source(signal);
-      signal.throwIfAborted();
-      this.source = source;
-      this.command = source.command;
-      await this.#load();
-    });
-  }
-
-  async #source(signal) {
-    const { refusal } = this.search.read();
-    if (refusal) {
-      throw new Error(refusal);
+  #source(signal) {
+    const { view, partitions, error } = this.scene;
+    if (view.offset !== undefined) {
+      if (error) {
+        throw error;
+      }
+      return fromOffset(this.topic, partitions[view.partition], view.offset, PAGE, signal);
     }
-    const query = this.#query();
-    if (this.offset.value) {
-      this.order.value = 'time';
-      const partition = await get(`${topicPath(this.topic)}/partitions/${query.partition}`, signal);
-      return fromOffset(this.topic, partition, Math.floor(this.offset.value), PAGE, signal);
-    }
-    // A span of time is read like a story, from its beginning.
-    this.order.value = this.chosenOrder ?? (this.selection && !isSearch(query) ? 'time' : 'newest');
-    return range(this.topic, { ...query, order: this.order.value }, PAGE, signal, {
+    return range(this.topic, { ...this.scene.range, order: orderOf(view) }, PAGE, signal, {
       waiting: (text) => (this.status.textContent = text),
-      estimated: isSearch(query) && (() => signal.aborted || this.#showRemainder()),
+      estimated: isSearch(this.scene.filter) && (() => signal.aborted || this.#showRemainder()),
     });
   }
 
@@ -234,10 +200,10 @@ export class RecordTable {
   }
 
   /** Adds about a page of rows. A search can take several requests for it, and shows the matches of each at once. */
-  async #load() {
+  async #addPage() {
     const { signal } = this.#reading;
     const before = this.shown;
-    const noun = isSearch(this.filter()) ? 'matching record' : 'record';
+    const noun = isSearch(this.scene.filter) ? 'matching record' : 'record';
     for (let requests = 1; ; requests++) {
       const { records, isLast, uncompared } = await this.source.next();
       signal.throwIfAborted();
@@ -248,9 +214,11 @@ export class RecordTable {
       this.body.append(...records.map((record) => this.#row(record)));
       this.#countUncompared(uncompared);
       this.shown += records.length;
+      this.hasAnswer = true;
+      this.#drawOpened();
       this.#showRemainder();
-      if (!isLast && records.length < PAGE && this.filter().key !== undefined) {
-        this.indexHint.hidden = Boolean(this.partitions[0].key_index);
+      if (!isLast && records.length < PAGE && this.scene.filter.key !== undefined) {
+        this.indexHint.hidden = Boolean(this.scene.partitions[0].key_index);
       }
       const found = `${count(this.shown, noun)}${isLast ? '' : ' so far'}${notCompared(this.uncompared)}, ${this.#orderWith(records, isLast)}`;
       const isFull = this.shown - before >= PAGE;
@@ -262,8 +230,8 @@ export class RecordTable {
         this.more.hidden = isLast;
         this.more.textContent = isFull ? 'Show more' : 'Search further';
         this.status.textContent = isLast && !this.shown && !this.uncompared ? 'No records here.' : found;
-        if (!before && isSearch(this.filter())) {
-          await this.#showHints(this.#query(), this.shown > 0, signal);
+        if (!before && isSearch(this.scene.filter)) {
+          await this.#showHints(this.shown > 0, signal);
         }
         return;
       }
@@ -276,9 +244,9 @@ export class RecordTable {
     this.search.showExample('table', this.uncompared?.example);
   }
 
-  async #showHints({ from, to, partition, decimal_mark: mark }, hasRecords, signal) {
-    const ignoresCase = this.search.ignoreCase.control.checked;
-    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, this.search.read().conditions, hasRecords, signal, ignoresCase)
+  async #showHints(hasRecords, signal) {
+    const { range: { from, to, partition, decimal_mark: mark }, reading, view } = this.scene;
+    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, reading.conditions, hasRecords, signal, view.ignore_case)
       .catch(() => []); // the answer stays right without them
     if (!signal.aborted) {
       this.hints.textContent = hints.join('\n');
@@ -296,7 +264,7 @@ export class RecordTable {
       this.isSorted &&= sign * (timestamp - (this.lastTime ?? timestamp)) >= 0;
       this.lastTime = timestamp;
     }
-    const written = this.partitions.length > 1 && !this.partition.value ? inSeveral : inOne;
+    const written = this.scene.partitions.length > 1 && this.view.partition === undefined ? inSeveral : inOne;
     if (!this.isSorted) {
       return `${written}, not sorted by time`;
     }
@@ -304,7 +272,7 @@ export class RecordTable {
   }
 
   #row(record) {
-    const row = recordRow(this.topic, record, this.partitions.length > 1, this.marked, this.#paths);
+    const row = recordRow(this.topic, record, this.scene.partitions.length > 1, this.scene.filter, this.#layout);
     this.#records.set(row, record);
     return row;
   }
@@ -316,59 +284,54 @@ export class RecordTable {
 
   #clear() {
     this.body.replaceChildren();
-    this.columns.begin(this.search.read().conditions, this.marked);
+    this.columns.begin(this.scene.reading.conditions, this.scene.filter);
     this.#drawColumns();
   }
 
   #learn(records) {
     this.columns.learn(records);
-    if (JSON.stringify(this.columns.paths()) !== JSON.stringify(this.#paths)) {
+    if (this.#layout && JSON.stringify(this.columns.layout()) !== JSON.stringify(this.#layout)) {
       this.#drawColumns();
     }
   }
 
   #drawColumns() {
-    this.#paths = this.columns.paths();
-    const names = this.#paths.length ? this.#paths.map(columnName) : ['Value'];
-    redraw(this.head, ['Time', this.partitions.length > 1 ? 'Partition, offset' : 'Offset', 'Key', ...names]
-      .map((name) => h('th', { scope: 'col' }, name)));
+    const { paths, hasValue } = this.#layout = this.columns.layout();
+    const names = ['Time', this.scene.partitions.length > 1 ? 'Partition, offset' : 'Offset', 'Key',
+      hasValue && (paths.length ? 'Plain value' : 'Value'), ...paths.map(columnName)];
+    redraw(this.head, names.map((name) => name !== false && h('th', { scope: 'col' }, name)));
     redraw(this.body, this.#rows().map((row) => this.#row(this.#records.get(row))));
   }
 
-  #toggleFollow() {
-    if (this.isLive) {
-      this.#stopFollowing('Stopped');
-    } else {
-      this.#follow();
-    }
+  #drawOpened() {
+    this.opened.show(this.view.open ?? [], new Map(this.#rows().map((row) => [row, this.#records.get(row)])), this.scene?.filter, this.hasAnswer);
   }
 
-  #stopFollowing(reason) {
-    const arrived = count(this.shown, 'new record') + notCompared(this.uncompared);
-    this.#begin(false);
-    this.status.textContent = `${reason} after ${arrived}.`;
+  #clicked({ target }) {
+    if (target.closest('a')) {
+      scrollTo(0, 0);
+    } else if (target.closest('.opens') && (target.matches('button') || getSelection().isCollapsed)) {
+      this.opened.toggle(this.#records.get(target.closest('tr')));
+    }
   }
 
   /** Shows the records that are appended from now on, whatever their timestamps are. */
-  #follow() {
-    if (this.search.read().refusal) {
-      this.#restart(); // shows the refusal
-      return;
-    }
-    this.offset.value = '';
-    const signal = this.#begin(true);
+  #follow(signal) {
     this.#clear();
+    this.lost = 0;
     this.status.textContent = 'Connecting…';
-    const query = { ...this.#query(), from: undefined, to: undefined, page_token: 'latest', ...AS_SHOWN };
-    this.#showHints(query, undefined, signal);
-    this.command = follow(this.topic, query, MAX_LIVE_ROWS, signal, {
-      arrived: (records, uncompared) => this.#arrived(records, uncompared),
+    this.#showHints(undefined, signal);
+    this.command = follow(this.topic, this.scene, MAX_LIVE_ROWS, signal, {
+      arrived: (page) => this.#arrived(page),
       interrupted: () => (this.status.textContent = 'The connection is lost. Connecting again…'),
-      ended: (reason) => this.#stopFollowing(reason),
+      ended: (reason) => {
+        this.#loaded = undefined;
+        this.status.textContent = `${reason} The live view has ended after ${count(this.shown, 'new record')}.`;
+      },
     });
   }
 
-  #arrived(records, uncompared) {
+  #arrived({ data: records, uncompared, lost = [] }) {
     this.#countUncompared(uncompared);
     this.#learn(records);
     for (const record of records) {
@@ -381,40 +344,22 @@ export class RecordTable {
       row.dataset.characters ??= JSON.stringify(this.#records.get(row)).length;
       characters += Number(row.dataset.characters);
       if (i >= MAX_LIVE_ROWS || characters > MAX_LIVE_CHARACTERS) {
-        row.querySelector('.opener[aria-expanded=true]')?.click();
+        this.opened.rowBelow(row)?.remove();
         row.remove();
       }
     });
     this.shown += records.length;
-    this.status.textContent = this.shown || this.uncompared
-      ? `${count(this.shown, 'new record')}${notCompared(this.uncompared)}, last arrived first` : 'Waiting for new records…';
-  }
-
-  /** An export is a range. Neither the live view nor a start at an offset is one. */
-  #enableExport() {
-    this.exportChoice.disabled = Boolean(this.isLive || this.offset.value);
-  }
-
-  async #export() {
-    const format = this.exportChoice.value;
-    const progress = (records) => (this.exportStatus.textContent = `Exporting: ${count(records, 'record')}…`);
-    const waiting = (text) => (this.exportStatus.textContent = `Exporting: ${text}`);
-    this.exportChoice.value = '';
-    if (this.isExporting) {
-      return;
-    }
-    this.isExporting = true;
-    progress(0);
-    try {
-      const { file, report, command } = await exportRecords(this.topic, this.#query(), format, { signal: this.#open.signal, progress, waiting });
-      const link = h('a', { href: URL.createObjectURL(file), download: file.name });
-      link.click();
-      setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-      this.exportStatus.replaceChildren(report, command ? h('code', {}, command) : '');
-    } catch (error) {
-      this.exportStatus.textContent = `The export failed. ${error.message}`;
-    } finally {
-      this.isExporting = false;
+    this.hasAnswer = true;
+    this.#drawOpened();
+    this.lost += lost.reduce((sum, gap) => sum + gap.to_offset - gap.from_offset, 0);
+    const dropped = this.shown - this.#rows().length;
+    const text = [
+      this.shown || this.uncompared ? `${count(this.shown, 'new record')}${notCompared(this.uncompared)}, last arrived first.` : 'Waiting for new records…',
+      dropped > 0 && `The table has dropped the first ${number(dropped)} of them.`,
+      this.lost > 0 && `Deleted before they were read: ${count(this.lost, 'offset')}.`].filter(Boolean).join(' ');
+    // A screen reader would repeat the same text.
+    if (text !== this.status.textContent) {
+      this.status.textContent = text;
     }
   }
 }

@@ -14,11 +14,12 @@ const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset
  * @property {'read_committed' | 'read_uncommitted'} isolation
  * @property {string} [caveat] what the counted effect leaves out
  * @property {() => Promise<Array<{partition: number, next: number, lag: number}>>} positions fails if it cannot move now
- * @property {(targets: Array<{partition_id: number, offset: number}>) => Promise} move
+ * @property {(targets: Array<{partition_id: number, offset: number, forward_only?: boolean}>) => Promise} move
  */
 
 /**
- * Opens the form. It commits the offsets that it has shown, so records that arrive meanwhile are not skipped.
+ * Opens the form. It commits the offsets that it has shown, so records that arrive meanwhile are not skipped. A running
+ * consumer can pass them meanwhile. Latest then leaves it where it is.
  *
  * @param {Consumer} consumer
  * @param {number} [selectedTime] the time that the form begins with
@@ -38,13 +39,28 @@ export function askForReset(consumer, after, selectedTime) {
     content: h('div', { input: preview },
       h('div', { class: 'pair' }, field('Continue at', target), field('Partition', partition)), timeField, offsetField, effect),
     verb: 'Reset',
-    change: async () => {
-      const report = `Moved ${consumer.name}. ${sentence(moves)}`;
-      await consumer.move(moves.map((move) => move.target));
-      return report;
-    },
+    change,
     after,
   });
+
+  async function change() {
+    const isLatest = target.value === 'latest';
+    const shown = moves;
+    const now = effectsOf(await stateOf(consumer), shown.map((move) => move.target));
+    if (now.some((move, i) => move.skipped && move.next < shown[i].next)) {
+      await preview();
+      throw new Error(`Somebody has moved ${consumer.name} back. Read the effect again, and then confirm.`);
+    }
+    const due = now.filter((move) => !(isLatest && move.repeated && !move.isBeyondEnd));
+    // A position beyond the end is left from before a restore, and must go back.
+    await (due.length && consumer.move(due.map((move) => ({ ...move.target, forward_only: isLatest && !move.isBeyondEnd }))));
+    const reached = isLatest ? effectsOf(await stateOf(consumer), due.map((move) => move.target)) : [];
+    // The workers of a queue can have passed the end while an earlier record is unfinished.
+    const moved = due.filter((_, i) => !reached[i]?.skipped);
+    const passed = now.length - moved.length;
+    return [moved.length > 0 && `Moved ${consumer.name}. ${sentence(moved)}`,
+      passed > 0 && `In ${count(passed, 'partition')}, ${consumer.name} had passed that end meanwhile, and was not moved.`].filter(Boolean).join(' ');
+  }
 
   async function preview() {
     const current = ++previews;
@@ -54,12 +70,14 @@ export function askForReset(consumer, after, selectedTime) {
     confirm.disabled = true;
     redraw(effect, h('span', { class: 'quiet' }, 'Counting…'));
     try {
-      const { data: partitions } = await get(`${topicPath(consumer.topic)}/partitions`);
-      partition.append(...partitions.slice(partition.length - 1).map(({ partition_id: id }) => h('option', {}, id)));
-      const planned = await plan(consumer, partitions, choice);
+      const state = await stateOf(consumer);
+      partition.append(...state.slice(partition.length - 1).map((each) => h('option', {}, each.partition)));
+      const ranges = state.filter((each) => !choice.partition || String(each.partition) === choice.partition);
+      const targets = await targetOffsets(consumer, ranges, choice);
+      const planned = effectsOf(state, ranges.map((each, i) => ({ partition_id: each.partition, offset: targets[i] })));
       if (current === previews) {
         moves = planned;
-        redraw(effect, h('strong', {}, sentence(moves)), h('small', { class: 'quiet' }, caveats(moves), consumer.caveat && ` ${consumer.caveat}`));
+        redraw(effect, h('strong', {}, sentence(moves.filter((move) => choice.target !== 'latest' || !move.repeated))), h('small', { class: 'quiet' }, caveats(moves), consumer.caveat && ` ${consumer.caveat}`));
         confirm.classList.toggle('danger', moves.some((move) => move.skipped));
         confirm.disabled = false;
       }
@@ -82,23 +100,32 @@ export async function seekEach(path, targets) {
   }
 }
 
-/** Returns for each chosen partition its new offset, and how many records that skips or repeats. */
-async function plan(consumer, partitions, choice) {
-  const ranges = partitions.filter(({ partition_id: id }) => !choice.partition || String(id) === choice.partition)
-    .map((each) => ({
-      partition: each.partition_id,
-      start: each.log_start_offset,
-      end: consumer.isolation === 'read_committed' ? each.last_stable_offset : each.high_watermark,
-    }));
-  const [positions, targets] = await Promise.all([consumer.positions(), targetOffsets(consumer, ranges, choice)]);
-  return ranges.map(({ partition, start, end }, i) => {
-    const position = positions.find((each) => each.partition === partition);
-    const distance = targets[i] - Math.min(end, Math.max(start, position?.next ?? start));
+/** Returns the start, the end and the consumer's position in each partition. The ends are read last, so that it has not passed them. */
+async function stateOf(consumer) {
+  const positions = await consumer.positions();
+  const { data: partitions } = await get(`${topicPath(consumer.topic)}/partitions`);
+  return partitions.map((each) => ({
+    partition: each.partition_id,
+    start: each.log_start_offset,
+    end: consumer.isolation === 'read_committed' ? each.last_stable_offset : each.high_watermark,
+    position: positions.find(({ partition }) => partition === each.partition_id),
+    highWatermark: each.high_watermark,
+  }));
+}
+
+/** Returns for each new offset how many records it skips or repeats. */
+function effectsOf(state, targets) {
+  return targets.map((target) => {
+    const { start, highWatermark, position } = state[target.partition_id];
+    const next = Math.min(highWatermark, Math.max(start, position?.next ?? start));
+    const distance = target.offset - next;
     return {
-      target: { partition_id: partition, offset: targets[i] },
+      target,
+      next,
       skipped: Math.min(Math.max(0, distance), position?.lag ?? Infinity),
       repeated: Math.max(0, -distance),
       isNew: !position,
+      isBeyondEnd: position?.next > highWatermark,
     };
   });
 }

@@ -5,7 +5,9 @@ import { h } from './dom.js';
 
 /** Functions know no ACLs. Their gateway decides each request, so the page offers everything. */
 const ALL = ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'];
-const ON_FUNCTIONS = { cluster_operations: ALL, topic_operations: ALL, group_operations: ALL, may_create_topics: true };
+const ON_FUNCTIONS = {
+  cluster_operations: ALL, topic_operations: ALL, group_operations: ALL, may_create_topics: true, may_create_queues: true, may_register_schemas: true,
+};
 
 let rights;
 
@@ -19,6 +21,8 @@ const rightsFor = (name) => (hasServer() ? get(withQuery('/rights', name)) : rig
 
 export const mayOnCluster = (operation) => rights.cluster_operations.includes(operation);
 export const mayCreateTopics = () => rights.may_create_topics;
+export const mayCreateQueues = () => rights.may_create_queues;
+export const mayRegisterSchemas = () => rights.may_register_schemas;
 
 /** Returns the operations that the user may do with a topic. The topic need not exist. */
 export const topicRights = async (topic) => (await rightsFor({ topic_name: topic })).topic_operations;

@@ -1,6 +1,5 @@
 /** Shows one record as a row of the table. */
 
-import { topicPath } from './api.js';
 import { columnName } from './columns.js';
 import { keyCondition } from './conditions.js';
 import { decodedText } from './decoded.js';
@@ -8,6 +7,7 @@ import { h } from './dom.js';
 import { objectText, shownText, valuesAt } from './fields.js';
 import { iso, moment, offsetNearChange } from './format.js';
 import { BYTES, bytesOf, looksBinary, marked, matches, TEXT } from './text.js';
+import { addressOf, recordId } from './view.js';
 
 /** A cell shows this many characters of a field. */
 const CELL_LENGTH = 100;
@@ -17,24 +17,34 @@ const SHORT_LENGTH = 36;
 const UNBROKEN_LENGTH = 13;
 
 /**
+ * Returns a row with the beginnings of long values. A click on an element of the class `opens` should open the record.
+ *
  * @param search the parameters `search` and `ignore_case`, whose matches are marked
- * @param paths the fields that are columns. A value that is no object takes the place of all.
+ * @param layout as `Columns` returns it
  */
-export function recordRow(topic, record, showsPartition, search, paths) {
+export function recordRow(topic, record, showsPartition, search, { paths, hasValue }) {
   const time = iso(record.timestamp);
-  const json = paths.length > 0 && objectText(record, 'value');
+  const isInColumns = paths.length > 0 && objectText(record, 'value');
   const aborted = record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.');
   return h('tr', { class: record.aborted && 'aborted' },
-    h('td', { class: 'time' }, json && opener(record, json, search),
+    h('td', { class: 'time' }, h('button', { type: 'button', class: 'opener opens', 'aria-label': 'Whole record', title: time, 'aria-expanded': 'false' }),
       time ? h('time', { datetime: time, title: time }, moment(record.timestamp), offsetNearChange(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
     h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && key(topic, record, search))),
-    json
-      ? valuesAt(record, paths).map((value, i) =>
-        h('td', { class: 'cell', 'data-label': columnName(paths[i]) }, !i && aborted, value && cell(value, search)))
-      : h('td', { class: 'value', colspan: paths.length || false }, aborted,
-        record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value, search),
-        headers(record.headers, search)));
+    hasValue && (isInColumns ? h('td', { class: 'cell' }) : h('td', { class: 'value' }, aborted, value(record, search, beginning),
+      headers(record.headers.filter(({ name }) => !paths.includes(`headers.${name}`)), search, beginning))),
+    paths.length > 0 && valuesAt(record, paths).map((json, i) =>
+      h('td', { class: 'cell', 'data-label': columnName(paths[i]) }, !i && isInColumns && aborted, json && cell(json, search))));
+}
+
+/** Returns all of a record, with its link. */
+export function wholeRecord(topic, record, search) {
+  const address = addressOf(topic, { partition: record.partition_id, offset: record.offset, open: [recordId(record)] });
+  return h('div', { class: 'whole' },
+    value(record, search, all),
+    record.key.data !== null && h('dl', { class: 'headers' }, h('dt', {}, 'Key'), h('dd', {}, part(record.key, record.decoded_key, search, inline))),
+    headers(record.headers, search, inline),
+    h('a', { href: address }, 'Link to this record'));
 }
 
 function cell(json, search) {
@@ -43,63 +53,51 @@ function cell(json, search) {
     : h('span', { class: text.length > SHORT_LENGTH ? 'long' : text.length > UNBROKEN_LENGTH && / \p{L}/u.test(text) && 'words' }, excerpt(text, { ...TEXT, long: CELL_LENGTH }, search));
 }
 
-/** Returns a button that shows the whole record in a row below its own. */
-function opener(record, json, search) {
-  function click({ currentTarget: self }) {
-    const row = self.closest('tr');
-    const opens = self.ariaExpanded !== 'true';
-    self.ariaExpanded = String(opens);
-    if (opens) {
-      row.after(h('tr', { class: 'opened' }, h('td', { colspan: row.cells.length },
-        h('div', { title: record.decoded_value && `Decoded with ${schemaOf(record.decoded_value)}` },
-          whole('pre', indented(json), TEXT, search), headers(record.headers, search)))));
-    } else {
-      row.nextSibling.remove();
-    }
-  }
-  return h('button', { type: 'button', class: 'opener', 'aria-label': 'Whole record', title: iso(record.timestamp), 'aria-expanded': 'false', click });
-}
-
-/** Shows a key as a link to its history. A key that opens with a click has the link beside it. */
+/** Shows a key as a link to its history. */
 function key(topic, { key: stored, decoded_key: decoded }, search) {
   const json = decodedText(decoded);
   const text = json ?? (stored.type === 'BINARY' ? `base64:${stored.data}` : stored.data);
   const condition = keyCondition(json?.startsWith('"') ? JSON.parse(json) : text);
-  const link = { href: `#${topicPath(topic)}?${new URLSearchParams({ search: condition })}`, title: 'Show the history of this key' };
-  const shown = h('a', link, part(stored, decoded, search));
-  return shown.querySelector('details') ? [...shown.childNodes, h('a', link, 'History')] : shown;
+  return h('a', { href: addressOf(topic, { search: condition }), title: 'Show the history of this key' }, part(stored, decoded, search, beginning));
 }
 
 const schemaOf = (decoded) => `${decoded.type} schema ${decoded.schema_id}`;
 const badge = (text, title) => h('span', { class: 'badge', title }, text);
 const absent = (text) => h('span', { class: 'absent' }, text);
 
+const JSON_TEXT = { ...TEXT, class: 'json' };
+
+/** The three ways to show data: its beginning, all of it in the line, and all of it as a block. */
+const beginning = (data, form, search) => (form === JSON_TEXT || data.length > form.long
+  ? h('div', { class: 'excerpt opens' }, h('span', { class: form.class }, excerpt(data, form, search))) : inline(data, form, search));
+const inline = (data, form, search) => whole('span', data, form, search);
+const all = (data, form, search) => whole('pre', form === JSON_TEXT ? indented(data) : data, form, search);
+
+const value = (record, search, show) =>
+  (record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value, search, show));
+
 /** Shows the decoded JSON of a key or value if there is any, and else what is stored. */
-function part(stored, decoded, search) {
+function part(stored, decoded, search, show) {
   if (!decoded) {
-    return stored.data === null ? absent('tombstone') : payload(stored, search);
+    return stored.data === null ? absent('tombstone') : payload(stored, search, show);
   }
   const schema = schemaOf(decoded);
   return decoded.error
-    ? [binary(stored, search), h('div', { class: 'quiet undecoded' }, `Not decoded with ${schema}. ${decoded.error}`)]
-    : h('div', { title: `Decoded with ${schema}` }, payload({ type: 'JSON', data: decodedText(decoded) }, search));
+    ? [binary(stored, search, show), h('div', { class: 'quiet undecoded' }, `Not decoded with ${schema}. ${decoded.error}`)]
+    : h('div', { title: `Decoded with ${schema}` }, payload({ type: 'JSON', data: decodedText(decoded) }, search, show));
 }
 
-function payload({ type, data }, search) {
+function payload({ type, data }, search, show) {
   if (!data) {
     return absent(data === null ? 'null' : 'empty');
   }
   if (type === 'BINARY' || looksBinary(data)) {
-    return binary({ type, data }, search);
+    return binary({ type, data }, search, show);
   }
-  const begin = data.trimStart()[0];
-  return (begin === '{' || begin === '[') && isJson(data)
-    ? folded(data, { ...TEXT, class: 'json' }, search, indented)
-    : wholeIfShort(data, TEXT, search);
+  return show(data, /^\s*[{[]/.test(data) && isJson(data) ? JSON_TEXT : TEXT, search);
 }
 
-const binary = ({ type, data }, search) => wholeIfShort(type === 'BINARY' ? atob(data) : bytesOf(data), BYTES, search);
-const wholeIfShort = (data, form, search) => (data.length > form.long ? folded(data, form, search) : whole('span', data, form, search));
+const binary = ({ type, data }, search, show) => show(type === 'BINARY' ? atob(data) : bytesOf(data), BYTES, search);
 const whole = (tag, data, form, search) => h(tag, { class: form.class }, marked(data, form, matches(data, form, search)));
 
 /** Returns the beginning of the data, or its part around the first match. */
@@ -110,16 +108,10 @@ function excerpt(data, form, search) {
   return [from > 0 && '…', marked(data, form, places, from, from + length), from + length < data.length && '…'];
 }
 
-/** Shows an excerpt. Builds the rest when the user first opens it. */
-function folded(data, form, search, layOut = (text) => text) {
-  const details = h('details', {}, h('summary', {}, h('span', { class: form.class }, excerpt(data, form, search))));
-  details.addEventListener('toggle', () => details.append(whole('pre', layOut(data), form, search)), { once: true });
-  return details;
-}
-
+/** As in a search, JSON can have Python's NaN. */
 function isJson(data) {
   try {
-    JSON.parse(data);
+    JSON.parse(data.replace(/NaN|Infinity/g, '0'));
     return true;
   } catch {
     return false;
@@ -149,10 +141,10 @@ function indented(json) {
   });
 }
 
-function headers(list, search) {
+function headers(list, search, show) {
   return list.length
     ? h('dl', { class: 'headers' }, list.map((header) => [
       h('dt', {}, marked(header.name, TEXT, matches(header.name, TEXT, search))),
-      h('dd', {}, payload(header.text === undefined ? { type: 'BINARY', data: header.value } : { data: header.text }, search))]))
+      h('dd', {}, payload(header.text === undefined ? { type: 'BINARY', data: header.value } : { data: header.text }, search, show))]))
     : null;
 }

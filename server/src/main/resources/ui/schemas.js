@@ -6,7 +6,7 @@ import { diff } from './diff.js';
 import { button, copyButton, facts, field, h, link, numeric, options, redraw, textInput, title } from './dom.js';
 import { count } from './format.js';
 import { Listing } from './listing.js';
-import { topicRights } from './rights.js';
+import { mayRegisterSchemas, topicRights } from './rights.js';
 
 const TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 /** JSON that fits into a line of this length stays in one. */
@@ -35,7 +35,7 @@ export async function showSubjects(main, isCurrent) {
     moreCells: (subject) => getVersion(subject, 'latest').then((latest) => [TYPES[latest.schemaType], latest.version, latest.id]),
     empty: `There are no schemas${user ? ' that you may see' : ''}. Register one with "tidemark schemas register", or give a Kafka client ${location.origin} as its schema registry.`,
   });
-  redraw(main, title('Schemas', { tools: button('Register schema…', () => askToRegister()) }), h('section', { class: 'card subjects' }, listing.element));
+  redraw(main, title('Schemas', { tools: mayRegisterSchemas() && button('Register schema…', () => askToRegister()) }), h('section', { class: 'card subjects' }, listing.element));
   await listing.show(subjects);
 }
 
@@ -70,10 +70,10 @@ export async function showSubject(main, isCurrent, subject, query) {
       earlier ? changes(earlier, shown) : h('pre', {}, readable(shown))));
 }
 
-/** The subjects of a topic have its ACLs. For other subjects, the registry decides. */
+/** The subjects of a topic have its ACLs. Other subjects need WRITE on any topic. */
 async function mayRegister(subject) {
   const [, topic] = subject.match(/^([\w.-]{1,249})-(?:key|value)$/) ?? [];
-  return !topic || (await topicRights(topic)).includes('WRITE');
+  return topic ? (await topicRights(topic)).includes('WRITE') : mayRegisterSchemas();
 }
 
 /** @param base the version that the new one begins with, and whose references it keeps; undefined for a new subject */

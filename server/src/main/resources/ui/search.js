@@ -1,10 +1,8 @@
-import { dependsOnFields, isNumber, nameOf, needsCase, parameters, quoted, readSearch, unreadBound, warning } from './conditions.js';
+import { isNumber, nameOf, quoted } from './conditions.js';
 import { button, checkbox, h, options, redraw } from './dom.js';
 import { number } from './format.js';
-import { sample } from './sample.js';
 
 const TYPING_PAUSE_MS = 250;
-const NEEDS_CASE = 'Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.';
 const ONLY_POINT = 'In a condition, a point is always the decimal mark. Write thousands without it.';
 const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5' };
 
@@ -12,58 +10,68 @@ const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5
 export class SearchBox {
   #examples = {};
   #hasHint = false;
-  #open = new AbortController();
 
-  /** @param changed called when the search is another one, but not while the user types */
-  constructor(topic, changed) {
-    this.topic = topic;
-    this.changed = changed;
+  constructor(go) {
+    this.go = go;
+    const search = (typedField) => {
+      clearTimeout(this.timer);
+      go({ search: this.input.value }, typedField);
+    };
     this.input = h('input', {
       type: 'search', placeholder: 'Text, or conditions: city=Oslo or age>=18', 'aria-label': 'Search', 'aria-keyshortcuts': '/',
       input: () => {
         clearTimeout(this.timer);
-        this.timer = setTimeout(() => this.#change(), TYPING_PAUSE_MS);
+        this.timer = setTimeout(() => search('search'), TYPING_PAUSE_MS);
       },
+      keydown: (event) => event.key === 'Enter' && search('search'),
     });
-    this.ignoreCase = checkbox('Ignore case', { change: () => this.input.value && this.#change() });
-    this.onlyText = checkbox('Search for this as text', { change: () => this.#change() });
+    this.ignoreCase = checkbox('Ignore case', { change: ({ target }) => go({ ignore_case: target.checked }) });
+    this.onlyText = checkbox('Search for this as text', { change: ({ target }) => go({ only_text: target.checked }) });
     this.reading = h('span');
     this.offer = h('div');
     this.hint = h('div', { class: 'toolbar conditions', hidden: true }, this.reading, this.onlyText);
     this.example = h('span', { class: 'problem' });
-    this.mark = h('select', { 'aria-label': 'Decimal mark', change: () => this.#change() }, options(MARKS));
+    this.mark = h('select', { 'aria-label': 'Decimal mark', change: () => go({ decimal_mark: this.mark.value || undefined }) }, options(MARKS));
     this.uncompared = h('div', { class: 'toolbar conditions uncompared', hidden: true }, this.example, h('label', {}, 'Decimal mark ', this.mark));
   }
 
-  /** Returns the search as parameters of a range. Without a search, all are undefined. */
-  query() {
-    const { conditions, search } = this.read();
-    const { key, filters } = parameters(conditions, this.ignoreCase.control.checked);
-    return {
-      key, filters, search, ignore_case: (search && this.ignoreCase.control.checked) || undefined, decimal_mark: (filters && this.mark.value) || undefined,
-    };
-  }
-
-  /** Returns the search as `readSearch` does. */
-  read() {
-    const typed = this.input.value;
-    const reading = this.#reading();
-    const asText = { conditions: [], search: typed || undefined };
-    if (this.onlyText.control.checked) {
-      return asText;
+  prepare({ search = '', ignore_case: ignoresCase = false, only_text: isOnlyText = false, decimal_mark: mark = '' }) {
+    // The user may have typed more than the view has yet.
+    if (search !== this.words && search !== this.input.value) {
+      clearTimeout(this.timer);
+      this.input.value = search;
     }
-    return reading.refusal ? { ...asText, refusal: reading.refusal } : reading;
+    this.words = search;
+    this.ignoreCase.control.checked = ignoresCase;
+    this.onlyText.control.checked = isOnlyText;
+    this.mark.value = mark;
   }
 
-  #reading() {
-    const reading = readSearch(this.input.value, this.fields);
-    return { ...reading, refusal: reading.refusal || (this.ignoreCase.control.checked && reading.conditions.some(needsCase) && NEEDS_CASE) };
+  load(scene) {
+    this.scene = scene;
+    const { view, typed: { conditions, search, refusal } } = scene;
+    this.hint.hidden = !refusal && !conditions.length && search === view.search;
+    this.reading.hidden = Boolean(view.only_text || refusal);
+    const beforeText = conditions.some((condition) => condition.beginsAlternative) ? ', each with the text ' : ' and the text ';
+    redraw(this.reading, ['Records with ',
+      conditions.map(({ text, beginsAlternative }, i) => [i > 0 && (beginsAlternative ? ', or with ' : ' and '), h('code', {}, text)]),
+      search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
+      view.decimal_mark === 'comma' && conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && h('div', {}, ONLY_POINT),
+      this.offer]);
+    this.showExample('table', this.#examples.table);
+  }
+
+  close() {
+    clearTimeout(this.timer);
   }
 
   /** Offers another reading of the typed words, if they have one and the answer is empty. */
   answered(isEmpty) {
-    const { other } = this.read();
-    redraw(this.offer, isEmpty && other && button(['Search for ', h('code', {}, other), ' instead'], () => this.#retype(other)));
+    const other = isEmpty && this.scene.reading.other;
+    redraw(this.offer, other && button(['Search for ', h('code', {}, other), ' instead'], () => {
+      this.input.focus();
+      return this.go({ search: other });
+    }));
   }
 
   /** A hint beside a number may ask for the decimal mark. */
@@ -82,73 +90,9 @@ export class SearchBox {
     const example = this.#examples.table ?? this.#examples.timeline;
     this.example.textContent = example
       ? `Records are left out, because a value could not be compared, such as ${quoted(example.value)} in ${nameOf(example.field)}.` : '';
-    const mayHelp = example?.expected === 'number' || (this.#hasHint && this.read().conditions.some(({ value }) => isNumber(value)));
-    this.mark.parentElement.hidden = !mayHelp && !this.query().decimal_mark && document.activeElement !== this.mark;
+    const mayHelp = example?.expected === 'number' || (this.#hasHint && this.scene.reading.conditions.some(({ value }) => isNumber(value)));
+    this.mark.parentElement.hidden = !mayHelp && !this.scene?.filter.decimal_mark && document.activeElement !== this.mark;
     this.uncompared.hidden = !example && this.mark.parentElement.hidden;
-  }
-
-  /** Returns what the user has entered, as parameters for the address of the page. */
-  state() {
-    return {
-      search: this.input.value || undefined,
-      ignore_case: this.ignoreCase.control.checked || undefined,
-      decimal_mark: this.mark.value || undefined,
-      only_text: this.onlyText.control.checked || undefined,
-    };
-  }
-
-  /** @param state the parameters of the address, as URLSearchParams */
-  restore(state) {
-    this.input.value = state.get('search') ?? '';
-    this.ignoreCase.control.checked = state.get('ignore_case') === 'true';
-    this.onlyText.control.checked = state.get('only_text') === 'true';
-    this.mark.value = Object.keys(MARKS).find((mark) => mark === state.get('decimal_mark')) ?? '';
-    this.#explain();
-  }
-
-  /** Looks at recent records if they decide what the typed words mean. If that fails, the search shows the error. */
-  async learnFields() {
-    if (dependsOnFields(this.input.value)) {
-      this.fields = (await sample(this.topic, {}, this.#open.signal).catch(() => this)).fields;
-    }
-    this.#explain();
-  }
-
-  clear() {
-    this.input.value = '';
-    this.#explain();
-  }
-
-  close() {
-    clearTimeout(this.timer);
-    this.#open.abort();
-  }
-
-  async #change() {
-    await this.learnFields();
-    if (!this.#open.signal.aborted) {
-      this.changed();
-    }
-  }
-
-  #explain() {
-    const { conditions, search, refusal } = this.#reading();
-    const warnings = [unreadBound(search, this.fields), ...conditions.map((each) => warning(each) && (unreadBound(each.value, this.fields) ?? warning(each)))];
-    this.hint.hidden = !refusal && !warnings[0] && !conditions.length && (search ?? '') === this.input.value;
-    this.reading.hidden = this.onlyText.control.checked || Boolean(refusal);
-    const beforeText = conditions.some((condition) => condition.beginsAlternative) ? ', each with the text ' : ' and the text ';
-    redraw(this.reading, ['Records with ',
-      conditions.map(({ text, beginsAlternative }, i) => [i > 0 && (beginsAlternative ? ', or with ' : ' and '), h('code', {}, text)]),
-      search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
-      warnings.map((text) => text && h('div', {}, text)),
-      this.mark.value === 'comma' && conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && h('div', {}, ONLY_POINT),
-      this.offer]);
-  }
-
-  #retype(typed) {
-    this.input.value = typed;
-    this.input.focus();
-    return this.#change();
   }
 }
 

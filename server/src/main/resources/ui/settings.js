@@ -1,11 +1,12 @@
 /** The configs of a topic, and the button that deletes it. */
 
 import { get, put, remove, topicPath } from './api.js';
+import { askToDelete } from './deletion.js';
 import { ask } from './dialog.js';
 import { ACTIONS, button, checkbox, field, h, redraw, table, textInput } from './dom.js';
-import { duration, number, size } from './format.js';
+import { number, size } from './format.js';
 import { lacking, mayOnCluster } from './rights.js';
-import { configValue } from './units.js';
+import { configText, configValue } from './units.js';
 
 const RETENTION = ['retention.ms', 'retention.bytes', 'cleanup.policy'];
 
@@ -24,8 +25,6 @@ export async function loadConfigs(topic) {
 
 const isOn = (configs, flag) => configs?.some(({ name, value }) => name === flag && /true/i.test(value));
 
-export const hasKeyIndex = (configs) => isOn(configs, KEY_INDEX);
-
 function limits(configs) {
   const [ms, bytes, policy] = RETENTION.map((name) => configs.find((config) => config.name === name).value);
   const limit = (value) => (policy.includes('delete') && value >= 0 ? Number(value) : Infinity);
@@ -35,7 +34,7 @@ function limits(configs) {
 /** Returns how long a topic keeps its records, such as "records kept for 7 days". */
 export function retention(configs) {
   const { ms, bytes, isCompacted } = limits(configs);
-  const parts = [ms < Infinity && `for ${duration(ms)}`, bytes < Infinity && `up to ${size(bytes)} per partition`].filter(Boolean);
+  const parts = [ms < Infinity && `for ${configText('retention.ms', String(ms))}`, bytes < Infinity && `up to ${size(bytes)} per partition`].filter(Boolean);
   return `${isCompacted ? 'newest record of each key' : 'records'} kept ${parts.join(' and ') || 'forever'}`;
 }
 
@@ -60,14 +59,14 @@ function keyIndex(partitions) {
 export function settingsPanel(topic, partitions, allowed, configs, after, showsDefaults = false) {
   const deletion = (allowed.includes('DELETE') || mayOnCluster('DELETE'))
     && h('div', { class: 'deletion' }, isOn(configs, PROTECTION) ? `This topic cannot be deleted while ${PROTECTION} is true.`
-      : button('Delete topic…', () => askToDelete(topic), { class: 'quiet-button problem' }));
+      : button('Delete topic…', () => askToDelete(topic, allowed), { class: 'quiet-button problem' }));
   if (!configs) {
     return [lacking('DESCRIBE_CONFIGS'), deletion];
   }
   const mayEdit = allowed.includes('ALTER_CONFIGS');
   const configTable = (shown) => table(['Config', 'Value', { name: 'Note', class: 'quiet' }, ACTIONS], shown.map((config) => [
     config.name,
-    config.value,
+    configText(config.name, config.value),
     [config.is_default ? 'default' : 'set', !config.has_effect && ', no effect'],
     mayEdit && button('Edit…', () => askToEdit(topic, config, configs, after), { 'aria-label': `Edit ${config.name}` }),
   ]), 'stack configs');
@@ -87,21 +86,27 @@ export function settingsPanel(topic, partitions, allowed, configs, after, showsD
 function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, configs, after) {
   const path = `${topicPath(topic)}/configs/${name}`;
   const defaultValue = synonyms.find((each) => each.source === 'DEFAULT_CONFIG')?.value ?? '';
-  const input = textInput({ value });
+  const input = textInput({ value: configText(name, value) });
   const typed = () => configValue(name, input.value.trim());
-  const useDefault = checkbox(`Use the default: ${defaultValue || 'empty'}`);
+  const useDefault = checkbox(`Use the default: ${configText(name, defaultValue) || 'empty'}`);
   const effect = h('div', { class: 'effect', role: 'status' });
   const confirm = ask({
     title: `Edit a config of ${topic}`,
     content: h('div', { input: preview }, field(name, input, hintFor(name)), !isDefault && useDefault, effect),
     verb: 'Save',
-    change: () => (useDefault.control.checked ? remove(path) : put(path, { value: typed() })).then(() => `Saved ${name}.`),
+    change: async () => (useDefault.control.checked ? remove(path) : put(path, { value: typed() })).then(() => `Saved ${name}.`),
     after,
   });
 
   function preview() {
     input.disabled = useDefault.control.checked;
-    const next = useDefault.control.checked ? defaultValue : typed();
+    let next;
+    try {
+      next = useDefault.control.checked ? defaultValue : typed();
+    } catch (error) {
+      redraw(effect, error.message);
+      return;
+    }
     const changed = configs.map((config) => (config.name === name ? { name, value: next } : config));
     const isRetention = RETENTION.includes(name) && (name === 'cleanup.policy' ? /^(delete|compact|[, ])*$/ : /^[-+]?\d+$/).test(next);
     const losesRecords = isRetention && keepsLess(limits(changed), limits(configs));
@@ -115,7 +120,7 @@ function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, conf
 }
 
 function hintFor(name) {
-  const hint = { ms: 'such as 90s or 30d', bytes: 'such as 500MB or 2GiB', index: 'true or false' }[name.split('.').at(-1)];
+  const hint = { ms: 'such as 90s, 30d or 1y', bytes: 'such as 500MB or 2GiB', index: 'true or false' }[name.split('.').at(-1)];
   return name === 'retention.ms' ? `${hint}, or forever` : hint;
 }
 
@@ -123,22 +128,6 @@ const keepsLess = (next, now) => next.ms < now.ms || next.bytes < now.bytes || (
 
 /** Returns a number of milliseconds or bytes in a larger unit; undefined for other values. */
 function withUnit(name, value) {
-  const format = { ms: duration, bytes: size }[name.split('.').at(-1)];
+  const format = { ms: (ms) => configText(name, String(ms)), bytes: size }[name.split('.').at(-1)];
   return /^\d{1,15}$/.test(value) ? format?.(Number(value)) : undefined;
-}
-
-function askToDelete(topic) {
-  const name = textInput({ input: () => (confirm.disabled = name.value !== topic) });
-  const confirm = ask({
-    title: `Delete the topic ${topic}?`,
-    content: [
-      h('p', {}, 'Its records, its subscriptions and the offsets of groups in it are deleted. This cannot be undone.'),
-      h('p', {}, 'These stay, if it has any: its table with all rows, the dead letters of its subscriptions, its schemas and its ACLs.'),
-      field('Type its name to go on', name)],
-    verb: 'Delete',
-    isDangerous: true,
-    change: () => remove(topicPath(topic)).then(() => `Deleted the topic ${topic}.`),
-    after: () => (location.hash = '/'),
-  });
-  confirm.disabled = true;
 }

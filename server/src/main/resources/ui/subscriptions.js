@@ -61,9 +61,13 @@ export async function showSubscription(main, isCurrent, topic, name) {
   const names = { topic_name: topic, subscription_name: name };
   const letters = isRedrive(names) ? topic : `${topic}.${name}.dead`;
   const [subscription, allowed, allowedOnLetters] = await Promise.all([get(pathOf(names)), topicRights(topic), topicRights(letters)]);
+  const redriveName = { topic_name: letters, subscription_name: 'redrive' };
+  const mayHaveRedrive = subscription.dead_letters && !isRedrive(names);
+  const redrive = mayHaveRedrive && allowedOnLetters.includes('READ') && await getIfKnown(pathOf(redriveName));
   if (!isCurrent()) {
     return;
   }
+  const redriveError = redrive && lastError(redrive);
   const refresh = () => showSubscription(main, isCurrent, topic, name);
   const { partitions, dead_letters: keepsLetters } = subscription;
   const skipped = sum(partitions, 'skipped');
@@ -71,11 +75,11 @@ export async function showSubscription(main, isCurrent, topic, name) {
   redraw(main,
     title(name, {
       up: ['subscriptions', 'Subscriptions'],
-      subtitle: `${words(subscription.state)} · ${lagText(subscription)} behind`,
+      subtitle: `${words(subscription.state)} · ${lagText(subscription)} behind${redriveError ? ' · its redrive is stuck' : ''}`,
       tools: [
         button('Refresh', refresh),
-        subscriptionButtons(subscription, allowed, refresh),
-        mayControl(allowed) && keepsLetters && !isRedrive(names) && button('Redrive…', () => askToRedrive(subscription, letters, refresh)),
+        subscriptionButtons({ ...subscription, reason: subscription.reason ?? redrive?.reason }, allowed, refresh),
+        mayControl(allowed) && mayHaveRedrive && button('Redrive…', () => askToRedrive(subscription, refresh)),
         mayOnCluster('ALTER') && button('Delete…', () => askToDelete(subscription), { class: 'quiet-button problem' })],
     }),
     card(facts([
@@ -92,11 +96,19 @@ export async function showSubscription(main, isCurrent, topic, name) {
       ['Dead letters', keepsLetters
         ? [`${number(sum(partitions, 'dead_letters'))} so far, each with its error in `, allowedOnLetters.includes('READ') ? link('topics', letters) : letters]
         : 'off, so a record that fails blocks its partition'],
+      redrive && ['Redrive', [h('a', { href: subscriptionLink(redrive).hash }, redriveText(redrive)), redriveError]],
+      mayHaveRedrive && !allowedOnLetters.includes('READ') && ['Redrive', `Its progress and errors need the permission READ on ${letters}.`],
       skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before their delivery`],
     ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset or redrive')),
     card(table([PARTITION, 'State', ...['Position', 'Lag', 'Failed tries', 'Dead letters'].map(numeric), 'Last error'],
       partitions.map((each) => [each.partition_id, words(each.state),
         ...[each.next_offset, each.lag, each.tries, each.dead_letters].map(number), errorText(each.last_error) ?? '–']))));
+}
+
+function redriveText({ state, partitions }) {
+  const left = sum(partitions, 'lag');
+  const failed = sum(partitions, 'dead_letters');
+  return `${left ? `${words(state)}, ${count(left, 'dead letter')} left` : 'finished'}${failed ? `. In all redrives, ${count(failed, 'letter')} failed again` : ''}`;
 }
 
 /** Returns the buttons that pause, resume and reset a subscription; false if the user may not do that. */
@@ -160,12 +172,12 @@ function checkedList(text) {
   throw new Error('The filters must be a JSON list, such as [{"value":{"type":["paid"]}}].');
 }
 
-function askToRedrive(subscription, letters, after) {
+function askToRedrive(subscription, after) {
   ask({
     title: `Redrive the dead letters of ${subscription.subscription_name}?`,
     content: h('p', {}, 'The function gets each dead letter that no earlier redrive has sent. A record that fails again becomes a new dead letter.'),
     verb: 'Redrive',
-    change: () => post(`${pathOf(subscription)}:redrive`, {}).then(({ warning }) => warning ?? `The redrive has started, as the subscription "redrive" of ${letters}.`),
+    change: () => post(`${pathOf(subscription)}:redrive`, {}).then(({ warning }) => warning ?? 'The redrive has started.'),
     after,
   });
 }

@@ -1,10 +1,11 @@
-import { extrasButton, h, redraw, textInput } from './dom.js';
-import {
-  count, counted, day, dayAndMinute, fromInput, isDay, month, number, offsetNearChange, span, startOf, TIME_EXAMPLES, toInput, year, ZONE,
-} from './format.js';
+import { patiently } from './api.js';
+import { extrasButton, h, redraw } from './dom.js';
+import { count, counted, day, dayAndMinute, moment, month, number, offsetNearChange, span, startOf, toInput, year, ZONE } from './format.js';
 import { leftTo } from './remainder.js';
 import { isSearch, notCompared } from './search.js';
-import { Count, divide, extent, maxBars, withinApi } from './times.js';
+import { TimeFields } from './timefields.js';
+import { Count, divide, extent, maxBars } from './times.js';
+import { barsKey, hasTime, selectionKey } from './view.js';
 
 const MIN_SPAN_MS = 20;
 const RECENT_MS = 15 * 60_000;
@@ -15,21 +16,20 @@ const MAX_STEPS = 20;
 
 /** Bar chart of the number of records over time, or of the matches of a search. The user selects a span of time with pointer or keyboard. */
 export class Timeline {
-  /** End the requests for the bars, and those for the selection. */
+  /** End the requests for the times of all records, those for the bars, and those for the selection. */
+  #loading = new AbortController();
   #counting = new AbortController();
   #countingSelection = new AbortController();
 
-  /**
-   * @param query the parameters of a range that select the counted records, without the times
-   * @param select called with the selected span of time; with undefined if nothing is selected
-   * @param showExample called with a value that the count could not compare, or with undefined
-   */
-  constructor(topic, query, select, showExample) {
+  /** What each of these three was asked for. */
+  #asked = {};
+
+  /** @param showExample called with a value that the count could not compare, or with undefined */
+  constructor(topic, go, showExample) {
     this.showExample = showExample;
     this.topic = topic;
-    this.query = query;
-    this.select = select;
-    this.selection = undefined;
+    this.go = go;
+    this.view = {};
     this.focused = 0;
     this.anchor = undefined;
     this.bars = h('div', {
@@ -44,86 +44,147 @@ export class Timeline {
     this.scale = h('div', { class: 'scale', 'aria-hidden': 'true' });
     this.legendText = h('span');
     this.left = h('span');
-    this.further = h('button', { type: 'button', class: 'quiet-button', click: () => this.#countOn(MAX_STEPS) }, 'Count further');
+    this.further = h('button', { type: 'button', class: 'quiet-button', click: () => (this.counted ? this.#countOn(MAX_STEPS) : go({})) }, 'Count further');
     // The legend comes and goes, so its place is below the tabs.
     this.legend = h('p', { class: 'caption legend', hidden: true }, this.legendText, ' ', this.left, this.further);
     this.caption = h('p', { class: 'caption', role: 'status' });
-    this.day = h('input', { type: 'date', change: () => this.#typedDay() });
-    this.from = textInput({ title: TIME_EXAMPLES, 'aria-label': 'From', change: () => this.#typed() });
-    this.to = textInput({ title: TIME_EXAMPLES, 'aria-label': 'To', change: () => this.#typed() });
+    this.fields = new TimeFields(go, (problem) => redraw(this.caption, h('span', { class: 'problem' }, problem)));
     const button = (label, title, action) => h('button', { type: 'button', class: 'quiet-button', title, click: action }, label);
     this.zoomInButton = button('Zoom in', 'Show only the selected time', () => this.zoomIn());
     this.zoomOutButton = button('Zoom out', 'Show more time', () => this.zoomOut());
-    this.clearButton = button('All times', 'Select no time, and show all', () => this.#showAll());
+    this.clearButton = button('All times', 'Select no time, and show all', () => go({ from: undefined, to: undefined, zoom: undefined }));
     this.element = h('section', { class: 'timeline card', 'aria-label': 'Time line' },
       h('div', { class: 'heading' }, this.caption, extrasButton('Times'),
         h('div', { class: 'extra' }, button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton)),
       h('div', { class: 'chart' }, this.scale, this.bars, this.axis),
       h('div', { class: 'toolbar extra' },
-        h('label', {}, 'Day ', this.day),
-        h('span', { class: 'range' }, this.from, h('span', { 'aria-hidden': 'true' }, '–'), this.to),
-        this.zoomInButton, this.zoomOutButton,
+        this.fields.elements, this.zoomInButton, this.zoomOutButton,
         h('small', { class: 'quiet zone' }, ZONE)));
     new ResizeObserver(() => this.buckets && this.#drawAxis()).observe(this.bars);
   }
 
-  /** Loads the whole time line. */
-  async load(selection) {
-    this.whole = await extent(this.topic);
-    this.element.inert = !this.whole;
+  prepare(view) {
+    this.#loading.abort();
+    if (barsKey(view) !== barsKey(this.view)) {
+      this.#forgetBars();
+    }
+    if (selectionKey(view) !== selectionKey(this.view)) {
+      this.#forgetSelection();
+    }
+    this.view = view;
+    this.fields.show(view);
+    this.#mark();
+  }
+
+  async load({ view, filter, stamp, reading }) {
+    const { signal } = this.#loading = new AbortController();
+    if (reading.refusal) {
+      this.#withoutBars('The search is refused, so nothing is counted.');
+      return;
+    }
+    try {
+      if (stamp !== this.#asked.stamp) {
+        // The bars of a large search take many requests. They stay while the caption has its own count.
+        if (!(this.counted?.steps > 1 && hasTime(view))) {
+          this.#forgetBars();
+        }
+        this.#forgetSelection();
+        const whole = await patiently(() => extent(this.topic, signal), signal, (text) => this.#interrupted(text));
+        signal.throwIfAborted();
+        this.whole = whole;
+        this.#asked.stamp = stamp;
+      }
+    } catch (error) {
+      if (!signal.aborted) {
+        this.#withoutBars('');
+        this.#failed(error);
+      }
+      return;
+    }
     if (!this.whole) {
-      this.caption.textContent = 'No records.';
+      this.#withoutBars('No records.');
       return;
     }
     this.element.hidden = false;
-    this.selection = selection;
-    await Promise.all([this.#show(this.whole.from, this.whole.to), this.#countSelection()]);
+    await Promise.all([this.#countBars(filter), this.#countSelection(view, filter)]);
   }
 
-  /** Counts other records, in the same time. */
-  async count(query) {
-    if (JSON.stringify(query) !== JSON.stringify(this.query)) {
-      this.query = query;
-      this.caption.textContent = 'Counting…';
-      this.showExample(undefined);
-      await (this.shown && Promise.all([this.#show(this.shown.from, this.shown.to), this.#countSelection()]));
-    }
-  }
-
-  /** Ends all requests. */
   close() {
+    [this.#loading, this.#counting, this.#countingSelection].forEach((requests) => requests.abort());
+  }
+
+  /** The old bars stay until the new ones are ready, but the caption does not use them. */
+  #forgetBars() {
     this.#counting.abort();
+    this.#asked.bars = undefined;
+    this.counted = undefined;
+    this.isCounted = false;
+    this.#mark();
+  }
+
+  #forgetSelection() {
     this.#countingSelection.abort();
+    this.#asked.selection = undefined;
+    this.selected = undefined;
+    this.#mark();
   }
 
-  async #showAll() {
-    this.choose(undefined);
-    await this.load(undefined);
+  #withoutBars(caption) {
+    this.#forgetBars();
+    this.#forgetSelection();
+    this.#eraseBars();
+    this.legend.hidden = true;
+    this.caption.textContent = caption;
   }
 
-  async #showRecent() {
+  #eraseBars() {
+    this.buckets = undefined;
+    [this.bars, this.scale, this.axis, this.caption].forEach((part) => part.replaceChildren());
+  }
+
+  #interrupted(text) {
+    this.legend.hidden = false;
+    this.legendText.textContent = `The count is interrupted. ${text}`;
+  }
+
+  #failed(error) {
+    this.legend.hidden = false;
+    this.legendText.textContent = `The count has failed. ${error.message}`;
+    this.further.hidden = error.status === 400;
+  }
+
+  #showRecent() {
     const to = Math.ceil(Date.now() / 1_000) * 1_000;
-    this.choose({ from: to - RECENT_MS, to });
-    await this.zoomIn();
+    return this.go({ from: to - RECENT_MS, to, zoom: { from: to - RECENT_MS, to } });
   }
 
-  async #show(from, to) {
-    this.shown = { from, to: Math.max(to, from + MIN_SPAN_MS) };
-    this.#counting.abort();
+  /** Returns the time that the bars cover. As in a selection, `to` is left out. */
+  #covered() {
+    return this.view.zoom ?? { from: this.whole.from, to: this.whole.to + 1 };
+  }
+
+  async #countBars(filter) {
+    const wanted = JSON.stringify(filter);
+    if (wanted === this.#asked.bars) {
+      return;
+    }
+    this.#forgetBars();
+    this.#asked.bars = wanted;
+    if (!this.buckets) {
+      this.caption.textContent &&= 'Counting…';
+    }
     this.#counting = new AbortController();
-    this.counted = new Count(this.topic, divide(from, this.shown.to, maxBars(this.element.clientWidth || 900)), this.query, {
-      waiting: (text) => {
-        this.legend.hidden = false;
-        this.legendText.textContent = `The count is interrupted. ${text}`;
-      },
+    const { from, to } = this.#covered();
+    this.counted = new Count(this.topic, divide(from, Math.max(to - 1, from + MIN_SPAN_MS), maxBars(this.element.clientWidth || 900)), filter, {
+      waiting: (text) => this.#interrupted(text),
       estimated: () => this.#showRemainder(),
     });
     this.#showRemainder();
-    await this.#countOn(isSearch(this.query) ? MAX_STEPS : 1);
+    await this.#countOn(isSearch(filter) ? MAX_STEPS : 1);
   }
 
   #showRemainder() {
-    this.left.textContent = leftTo('count', this.counted.bytesLeft);
+    this.left.textContent = leftTo('count', this.counted?.bytesLeft);
   }
 
   /** Draws the bars after each step of their count. Returns after the first, so that nothing waits for the others. */
@@ -136,18 +197,16 @@ export class Timeline {
       signal.throwIfAborted();
     } catch (error) {
       if (!signal.aborted) {
-        this.legend.hidden = false;
-        this.legendText.textContent = `The count has failed. ${error.message}`;
-        this.further.hidden = error.status === 400;
-        if (this.times !== bars.times) {
-          // These are the bars of the count before.
-          this.buckets = undefined;
-          [this.bars, this.scale, this.caption].forEach((part) => part.replaceChildren());
+        this.#failed(error);
+        this.#asked.bars = undefined;
+        if (!this.isCounted) {
+          this.#eraseBars(); // they are those of the count before
         }
       }
       return;
     }
     const goesOn = !bars.isComplete && steps > 1;
+    this.isCounted = true;
     this.times = bars.times;
     this.unit = bars.unit;
     this.uncompared = bars.uncompared;
@@ -179,8 +238,8 @@ export class Timeline {
     this.bars.replaceChildren(...this.buckets.map((bucket, i) => {
       const label = `${span(bucket.from, bucket.to)}: ${counted(bucket, this.#noun())}`;
       return h('button', {
-        type: 'button', title: label, 'aria-label': label, tabindex: i === this.focused ? 0 : -1,
-        click: (event) => event.detail === 0 && this.#chooseBars(i, i),
+        type: 'button', title: label, 'aria-label': label, tabindex: i === this.focused ? 0 : -1, 'data-from': bucket.from,
+        click: (event) => event.detail === 0 && this.go(this.#spanOf(i)),
       }, part('possible', Math.min(bucket.at_most, top) - bucket.at_least), part('certain', bucket.at_least));
     }));
     if (hadFocus) {
@@ -212,38 +271,42 @@ export class Timeline {
     }));
   }
 
-  /** Shows which time is selected. */
-  #mark() {
-    const { selection } = this;
+  /** Shows which time is selected, or is being selected with the pointer. */
+  #mark(selection = this.view) {
+    const { from = -Infinity, to = Infinity } = selection;
+    this.zoomInButton.disabled = !this.buckets || !hasTime(selection) || to - from <= MIN_SPAN_MS;
+    this.zoomOutButton.disabled = !this.view.zoom;
+    this.clearButton.disabled = !hasTime(selection) && !this.view.zoom;
     if (!this.buckets) {
       return;
     }
-    [...this.bars.children].forEach((bar, i) => {
-      const isSelected = Boolean(selection) && this.times[i] < selection.to && this.times[i + 1] > selection.from;
-      bar.setAttribute('aria-pressed', isSelected);
-    });
-    this.bars.classList.toggle('has-selection', Boolean(selection));
-    const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
-    // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
-    const all = `${this.isExact ? '' : 'At least '}${count(certain, this.#noun())}`;
-    const selected = this.selected?.selection === selection ? this.selected : undefined;
-    const uncompared = selection ? selected?.uncompared : this.uncompared;
-    const leftOut = h('span', { class: 'problem' }, notCompared(uncompared));
-    redraw(this.caption, selection
-      ? [span(selection.from, selection.to), selected && `: ${counted(selected.bucket, this.#noun())}`, leftOut]
-      : [all, leftOut, `, ${this.#shownSpan()}.`, !uncompared && ' Select a time to see its records.']);
+    [...this.bars.children].forEach((bar, i) => bar.setAttribute('aria-pressed', hasTime(selection) && this.times[i] < to && this.times[i + 1] > from));
+    this.bars.classList.toggle('has-selection', hasTime(selection));
+    const [caption, uncompared] = selection === this.view ? this.#describe() : [span(from, to)];
+    redraw(this.caption, caption);
     this.showExample(uncompared?.example);
-    this.day.value = isDay(selection) ? toInput(selection.from).slice(0, 10) : '';
-    for (const [input, time] of [[this.from, selection?.from ?? this.times[0]], [this.to, selection?.to ?? this.times.at(-1)]]) {
-      // A count can arrive while the user types.
-      if (!input.parentElement.contains(document.activeElement) || input.defaultValue !== toInput(time)) {
-        input.defaultValue = input.value = toInput(time);
-        input.setCustomValidity('');
-      }
+  }
+
+  /** Returns the caption, which describes the records of the table, and what their count could not compare. */
+  #describe() {
+    const { view, selected } = this;
+    const leftOut = (uncompared) => h('span', { class: 'problem' }, notCompared(uncompared));
+    if (view.live) {
+      return ['The records that arrive from now on. The bars count only earlier ones.'];
     }
-    this.zoomInButton.disabled = !selection || selection.to - selection.from <= MIN_SPAN_MS;
-    this.zoomOutButton.disabled = this.shown.from <= this.whole.from && this.shown.to >= this.whole.to;
-    this.clearButton.disabled = !selection && this.zoomOutButton.disabled;
+    if (view.offset !== undefined) {
+      return [`Partition ${view.partition} from offset ${number(view.offset)} on. The bars count the whole partition.`];
+    }
+    if (hasOwnCount(view)) {
+      return [[nameOf(view), selected && `: ${counted(selected.bucket, selected.noun)}`, leftOut(selected?.uncompared)], selected?.uncompared];
+    }
+    if (!this.isCounted) {
+      return ['Counting…'];
+    }
+    // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
+    const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
+    return [[this.isExact ? '' : 'At least ', count(certain, this.#noun()), leftOut(this.uncompared), `, ${this.#shownSpan()}.`,
+      !this.uncompared && ' Select a time to see its records.'], this.uncompared];
   }
 
   /** Returns the time from the first to the last bar, without parts that lie outside all records. */
@@ -254,71 +317,46 @@ export class Timeline {
     return from < to ? span(from, hasDates ? startOf('day', to, 1) : to) : span(this.times[0], this.times.at(-1));
   }
 
-  async choose(selection) {
-    this.selection = selection && { from: withinApi(selection.from), to: withinApi(selection.to) };
-    this.#mark();
-    await Promise.all([this.select(this.selection), this.#countSelection()]);
-  }
-
   /** A selection need not begin and end where bars do, so it has its own count. */
-  async #countSelection() {
-    const { selection } = this;
-    this.#countingSelection.abort();
-    this.#countingSelection = new AbortController();
-    this.selected = undefined;
-    if (!selection) {
+  async #countSelection(view, filter) {
+    const wanted = JSON.stringify(filter);
+    if (wanted === this.#asked.selection || !hasOwnCount(view)) {
       return;
     }
-    const { signal } = this.#countingSelection;
-    const between = new Count(this.topic, { times: [selection.from, selection.to] }, this.query, { waiting: () => {} });
+    this.#forgetSelection();
+    this.#asked.selection = wanted;
+    const { signal } = this.#countingSelection = new AbortController();
+    const between = new Count(this.topic, { times: [view.from, view.to] }, filter, { waiting: () => {} });
     const countOn = (steps) => between.step(signal).then(() => {
       if (!signal.aborted) {
-        this.selected = { selection, bucket: between.buckets[0], uncompared: between.uncompared };
+        const bucket = between.buckets[0] ?? { at_least: 0, at_most: 0 };
+        this.selected = { bucket, noun: isSearch(filter) ? 'matching record' : 'record', uncompared: between.uncompared };
         this.#mark();
         if (steps > 1 && !between.isComplete) {
           countOn(steps - 1);
         }
       }
-    }, () => {}); // without its count, the caption shows only the times
-    await countOn(isSearch(this.query) ? MAX_STEPS : 1);
+    }, () => signal.aborted || (this.#asked.selection = undefined)); // without its count, the caption shows only the times
+    await countOn(isSearch(filter) ? MAX_STEPS : 1);
   }
 
-  #chooseBars(first, last) {
-    const [from, to] = [Math.min(first, last), Math.max(first, last)];
-    this.choose({ from: this.times[from], to: this.times[to + 1] });
-  }
-
-  /** An empty field stands for that end of the records. */
-  #typed() {
-    const [from, to] = [[this.from, this.whole.from], [this.to, this.whole.to + 1]].map(([input, end]) => {
-      const time = input.value.trim() ? fromInput(input.value) : end;
-      input.setCustomValidity(time === undefined ? TIME_EXAMPLES : '');
-      return time;
-    });
-    if (withinApi(from) >= withinApi(to)) {
-      this.to.setCustomValidity('The end is the first time that is left out, so it must be after the begin, and after 1970.');
-    }
-    if (this.from.reportValidity() && this.to.reportValidity()) {
-      this.choose({ from, to });
-    }
-  }
-
-  #typedDay() {
-    const from = fromInput(`${this.day.value}T00:00`);
-    this.choose(from ? { from, to: startOf('day', from, 1) } : undefined);
+  /** Returns the time of a bar, together with that of another span. */
+  #spanOf(bar, other = { from: Infinity, to: -Infinity }) {
+    return { from: Math.min(this.times[bar], other.from), to: Math.max(this.times[bar + 1], other.to) };
   }
 
   async zoomIn() {
-    if (this.selection && !this.zoomInButton.disabled) {
-      // Subtracts a millisecond, so that the last bar does not begin at the end of the selection.
-      await this.#show(this.selection.from, this.selection.to - 1);
+    if (!this.zoomInButton.disabled) {
+      const { from = Math.min(this.whole.from, this.view.to - 1), to = Math.max(this.whole.to, from) + 1 } = this.view;
+      await this.go({ zoom: { from, to } });
     }
   }
 
   async zoomOut() {
-    const { from, to } = this.shown;
-    const more = to - from;
-    await this.#show(Math.min(from, Math.max(this.whole.from, from - more)), Math.max(to, Math.min(this.whole.to, to + more)));
+    const { from, to } = this.view.zoom ?? {};
+    const whole = this.whole ?? { from, to };
+    const wider = { from: Math.min(from, Math.max(whole.from, 2 * from - to)), to: Math.max(to, Math.min(whole.to + 1, 2 * to - from)) };
+    await this.go({ zoom: wider.from > whole.from || wider.to <= whole.to ? wider : undefined });
   }
 
   #barAt(x) {
@@ -331,30 +369,17 @@ export class Timeline {
     if (event.button !== 0 || !this.buckets) {
       return;
     }
-    const first = this.#barAt(event.clientX);
-    let last = first;
-    const preview = () => {
-      this.selection = { from: this.times[Math.min(first, last)], to: this.times[Math.max(first, last) + 1] };
-      this.#mark();
+    const first = this.#spanOf(this.#barAt(event.clientX));
+    const dragged = ({ clientX }) => (this.buckets ? this.#spanOf(this.#barAt(clientX), first) : first);
+    const drag = new AbortController();
+    const end = (action) => (last) => {
+      drag.abort();
+      action(last);
     };
-    const move = (moved) => {
-      last = this.#barAt(moved.clientX);
-      preview();
-    };
-    const end = (type) => {
-      window.removeEventListener('pointermove', move);
-      window.removeEventListener('pointerup', up);
-      window.removeEventListener('pointercancel', cancel);
-      if (type === 'up') {
-        this.#chooseBars(first, last);
-      }
-    };
-    const up = () => end('up');
-    const cancel = () => end('cancel');
-    window.addEventListener('pointermove', move);
-    window.addEventListener('pointerup', up);
-    window.addEventListener('pointercancel', cancel);
-    preview();
+    addEventListener('pointermove', (moved) => this.#mark(dragged(moved)), { signal: drag.signal });
+    addEventListener('pointerup', end((last) => this.go(dragged(last))), { signal: drag.signal });
+    addEventListener('pointercancel', end(() => this.#mark()), { signal: drag.signal });
+    this.#mark(first);
   }
 
   #key(event) {
@@ -364,8 +389,8 @@ export class Timeline {
       const before = this.focused;
       this.#focus(this.#nextBar(steps[event.key]));
       if (event.shiftKey) {
-        this.anchor ??= before;
-        this.#chooseBars(this.anchor, this.focused);
+        this.anchor ??= this.#spanOf(before);
+        this.go(this.#spanOf(this.focused, this.anchor));
       } else {
         this.anchor = undefined;
       }
@@ -374,7 +399,7 @@ export class Timeline {
     } else if (event.key === '-') {
       this.zoomOut();
     } else if (event.key === 'Escape') {
-      this.choose(undefined);
+      this.go({ from: undefined, to: undefined });
     }
   }
 
@@ -396,6 +421,16 @@ export class Timeline {
     this.bars.children[place].tabIndex = 0;
     this.bars.children[place].focus();
   }
+}
+
+/** Without a selected time and a zoom, the bars add up to the records of the table. */
+const hasOwnCount = (view) => hasTime(view) || (view.zoom && !view.live && view.offset === undefined);
+
+function nameOf({ from, to }) {
+  if (from === undefined) {
+    return to === undefined ? 'All times' : `Before ${moment(to)}${offsetNearChange(to)}`;
+  }
+  return to === undefined ? `From ${moment(from)}${offsetNearChange(from)} on` : span(from, to);
 }
 
 /** Returns the top of the y axis: a round, even number that is not below the highest bar. */

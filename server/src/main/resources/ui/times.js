@@ -55,7 +55,7 @@ const histogram = (topic, query, signal) =>
 /** The numbers of records from each time to the next. Each step counts further, and narrows their bounds. */
 export class Count {
   /**
-   * @param bars as `divide` returns them
+   * @param bars as `divide` returns them. A single bar may lack its first or last time.
    * @param query the parameters of a range that select records, without the times
    * @param waiting as for `patiently`
    * @param estimated called when `bytesLeft` is known. Without it, the count does not ask for that.
@@ -67,6 +67,7 @@ export class Count {
     this.times = times;
     this.unit = unit;
     this.query = query;
+    this.steps = 0;
     this.runs = by ? [{ from: times[0], to: times.at(-1), by }] : equalRuns(times);
   }
 
@@ -88,6 +89,7 @@ export class Count {
 
   async step(signal) {
     const [{ by }] = this.runs;
+    this.steps += 1;
     try {
       await this.#ask(signal);
       if (!by || String(this.buckets.map((bucket) => bucket.to)) === String(this.times.slice(1))) {
@@ -105,7 +107,7 @@ export class Count {
 
   async #ask(signal) {
     await Promise.all(this.runs.filter((run) => !isCounted(run)).map(async (run) => {
-      const times = { from: iso(run.from), to: iso(run.to), buckets: run.buckets, by: run.by, zone: run.by && ZONE };
+      const times = { from: iso(run.from) || undefined, to: iso(run.to) || undefined, buckets: run.buckets, by: run.by, zone: run.by && ZONE };
       const send = (more) => histogram(this.topic, { ...times, ...this.query, ...more }, signal);
       run.answer = await patiently(() => send({ page_token: run.answer?.next_page_token }), signal, this.waiting);
       if (this.estimated) {
@@ -137,7 +139,7 @@ const isCounted = ({ answer }) => answer && !answer.next_page_token;
 export const countBetween = async (topic, from, to) => (await histogram(topic, { from: iso(from), to: iso(to), buckets: 1 })).data[0];
 
 /** Returns the smallest and the largest time of the records; undefined if the topic is empty. */
-export async function extent(topic) {
-  const { data: [all] } = await histogram(topic, { buckets: 1 });
+export async function extent(topic, signal) {
+  const { data: [all] } = await histogram(topic, { buckets: 1 }, signal);
   return all.at_most ? { from: Math.min(withinApi(all.from), LAST_TIME - DAY), to: withinApi(all.to - 1) } : undefined;
 }

@@ -1,111 +1,139 @@
 import { get, topicPath } from './api.js';
 import { consumersPanel } from './consumers.js';
+import { reportProblem } from './dialog.js';
 import { h, redraw, title } from './dom.js';
-import { iso, number, size } from './format.js';
+import { Export } from './export.js';
+import { number, size } from './format.js';
 import { RecordTable } from './records.js';
 import { lacking } from './rights.js';
-import { hasKeyIndex, loadConfigs, retention, settingsPanel } from './settings.js';
+import { readScene } from './scene.js';
+import { SearchBox } from './search.js';
+import { loadConfigs, retention, settingsPanel } from './settings.js';
 import { fillTablePanel } from './tables.js';
 import { Timeline } from './timeline.js';
-import { withinApi } from './times.js';
 import { headline } from './topics.js';
+import { addressOf, changeAddress, differOnlyInLook, readAddress } from './view.js';
 import { writeForm } from './write.js';
 
 /**
  * Shows one topic: its time line, and below it records, a form to write, partitions, consumers, settings, and its table.
  * It asks for nothing that the user may not see, because the server logs each denied request.
+ *
+ * Data goes one way. A control calls `go`, which changes the address. Then each part gets the view of that address, and
+ * a moment later its scene. view.js and scene.js define these.
+ *
+ * @param stays takes `update`, for a new address of this topic, and `close`
  */
-export async function showTopic(main, isCurrent, topic, query) {
-  const [{ data: partitions }, { authorized_operations: allowed }] = await Promise.all(
-    [get(`${topicPath(topic)}/partitions`), get(`${topicPath(topic)}?include_authorized_operations=true`)]);
+export async function showTopic(main, isCurrent, topic, stays) {
+  const { authorized_operations: allowed } = await get(`${topicPath(topic)}?include_authorized_operations=true`);
   const mayRead = allowed.includes('READ');
+  const open = new AbortController();
   const readConfigs = async () => (allowed.includes('DESCRIBE_CONFIGS') ? loadConfigs(topic) : undefined);
-  let configs = await readConfigs();
+  let [scene, configs] = await Promise.all([readScene(topic, readAddress().view, { mayRead, partitions: [], signal: open.signal }), readConfigs()]);
+  if (scene.error) {
+    throw scene.error;
+  }
   if (!isCurrent()) {
-    return undefined;
+    return;
   }
-  const selected = selection(query);
-  const subtitle = h('span', { class: 'late' });
-  const table = new RecordTable(topic, partitions, query, () => {
-    remember(topic, timeline.selection, table);
-    timeline.count(table.filter());
+  let { view } = scene;
+  let nextScene = Promise.resolve(scene);
+
+  const search = new SearchBox(go);
+  const exports = new Export(topic, () => {
+    go({});
+    return nextScene;
   });
-  if (mayRead) {
-    await table.search.learnFields();
-    if (!isCurrent()) {
-      return undefined;
-    }
-  }
-  const timeline = new Timeline(topic, table.filter(), async (chosen) => {
-    remember(topic, chosen, table);
-    await table.show(chosen);
-  }, (example) => table.search.showExample('timeline', example));
+  const table = new RecordTable(topic, go, search, exports);
+  const timeline = new Timeline(topic, go, (example) => search.showExample('timeline', example));
   // All above the tabs has its final height at once. Otherwise they would move under the pointer.
-  timeline.element.hidden = partitions.every((partition) => partition.high_watermark === partition.log_start_offset);
-  table.search.hint.before(timeline.legend);
-  const settings = h('div', { class: 'settings' }, settingsPanel(topic, partitions, allowed, configs, reloadConfigs));
-  const settingsState = () => JSON.stringify([configs, partitions.map((partition) => partition.key_index)]);
-  let shownSettings = settingsState();
-  const write = writeForm(topic, partitions, () => reload());
-  const iceberg = h('div', {});
-  const views = tabs([
+  timeline.element.hidden = scene.partitions.every((partition) => partition.high_watermark === partition.log_start_offset);
+  search.hint.before(timeline.legend);
+  const subtitle = h('span', { class: 'late' });
+  const [partitions, settings, iceberg] = [h('div'), h('div', { class: 'settings' }), h('div')];
+  let shownSettings;
+  let summarized;
+  drawSettings();
+  const tabs = tabsOf(go, [
     ['Records', mayRead ? table.element : lacking('READ')],
-    allowed.includes('WRITE') ? ['Write', ...write] : ['Write', lacking('WRITE')],
-    ['Partitions', partitionTable(partitions)],
-    ['Consumers', ...consumersPanel(topic, allowed, () => timeline.selection?.from)],
+    allowed.includes('WRITE') ? ['Write', ...writeForm(topic, () => go({}))] : ['Write', lacking('WRITE')],
+    ['Partitions', partitions],
+    ['Consumers', ...consumersPanel(topic, allowed, () => view.from)],
     ['Settings', settings, reloadConfigs],
     configs ? ['Table', iceberg, () => fillTablePanel(iceberg, topic)] : ['Table', lacking('DESCRIBE_CONFIGS')],
   ]);
-  redraw(main, title(topic, { up: ['', 'Topics'], subtitle }), mayRead && timeline.element, views);
+  const parts = [tabs, ...(mayRead ? [search, exports, table, timeline] : [])];
+
+  async function go(change, typedField) {
+    if (isCurrent()) {
+      changeAddress(topic, change, typedField);
+      await update();
+    }
+  }
+
+  function update() {
+    const before = view;
+    ({ view } = readAddress());
+    if (!differOnlyInLook(before, view)) {
+      nextScene = readScene(topic, view, { mayRead, partitions: scene.partitions, signal: open.signal });
+    }
+    return draw();
+  }
+
+  async function draw() {
+    const drawn = view;
+    const { unread } = readAddress();
+    if (unread.length) {
+      reportProblem(`The address has no valid value for ${unread.join(' and ')}, so the page leaves that out.`);
+    }
+    if (location.hash !== addressOf(topic, view)) {
+      history.replaceState(history.state, '', addressOf(topic, view));
+    }
+    parts.forEach((part) => part.prepare(view));
+    const read = await nextScene;
+    if (drawn === view && isCurrent()) {
+      scene = { ...read, view };
+      redraw(partitions, scene.error ? h('p', { class: 'problem' }, scene.error.message) : partitionTable(scene.partitions));
+      await Promise.all([...parts.map((part) => part.load(scene)), summarize()]);
+    }
+  }
 
   async function reloadConfigs() {
     configs = await readConfigs();
-    if (hasKeyIndex(configs) || partitions[0].key_index) {
-      await reloadPartitions();
-    }
-    if (configs && settingsState() !== shownSettings) {
-      shownSettings = settingsState();
-      redraw(settings, settingsPanel(topic, partitions, allowed, configs, reloadConfigs, settings.querySelector('details').open));
-      await summarize();
-    }
+    drawSettings();
+    await summarize();
   }
 
-  async function reloadPartitions() {
-    const fresh = (await get(`${topicPath(topic)}/partitions`)).data;
-    partitions.splice(0, partitions.length, ...fresh);
-  }
-
-  /** Reads the ends of the partitions again, so that a new record appears. */
-  async function reload() {
-    await reloadPartitions();
-    await Promise.all([showRecords(undefined), summarize()]);
-  }
-
-  async function showRecords(chosen) {
-    if (mayRead) {
-      await Promise.all([timeline.load(chosen), table.show(chosen)]);
+  /** A new panel would lose the focus. */
+  function drawSettings() {
+    const wanted = JSON.stringify([configs, scene.partitions.map((partition) => partition.key_index), scene.partitions.length]);
+    if (wanted !== shownSettings) {
+      shownSettings = wanted;
+      redraw(settings, settingsPanel(topic, scene.partitions, allowed, configs, () => go({}).then(reloadConfigs), settings.querySelector('details')?.open));
     }
   }
 
   async function summarize() {
-    subtitle.textContent = [await headline(topic, partitions, mayRead), configs && retention(configs)].filter(Boolean).join(' · ');
+    const kept = configs && retention(configs);
+    const wanted = scene.stamp + kept;
+    if (wanted !== summarized && !scene.error) {
+      summarized = wanted;
+      const line = await headline(topic, scene.partitions, mayRead);
+      if (wanted === summarized) {
+        subtitle.textContent = [line, kept].filter(Boolean).join(' · ');
+      }
+    }
   }
 
-  await Promise.all([showRecords(selected), summarize()]);
-  return () => [table, timeline].forEach((part) => part.close());
-}
-
-function selection(query) {
-  const from = withinApi(Date.parse(query.get('from')));
-  const to = withinApi(Date.parse(query.get('to')));
-  return from < to ? { from, to } : undefined;
-}
-
-/** Stores the selected time, the search and its order in the URL, so that the user can share it. */
-function remember(topic, chosen, table) {
-  const state = { from: chosen && iso(chosen.from), to: chosen && iso(chosen.to), ...table.state() };
-  const text = new URLSearchParams(Object.entries(state).filter(([, value]) => value !== undefined)).toString();
-  history.replaceState(null, '', `#${topicPath(topic)}${text ? `?${text}` : ''}`);
+  stays({
+    update,
+    close: () => {
+      open.abort();
+      parts.forEach((part) => part.close?.());
+    },
+  });
+  redraw(main, title(topic, { up: ['', 'Topics'], subtitle }), mayRead && timeline.element, tabs.element);
+  await draw();
 }
 
 function partitionTable(partitions) {
@@ -121,28 +149,39 @@ function partitionTable(partitions) {
     ].map((value) => h('td', { class: 'number' }, number(value))), h('td', { class: 'number' }, size(partition.size_bytes))))));
 }
 
-/** Returns tabs: one panel is visible, and the arrow keys select another one. A panel's third part runs when it opens. */
-function tabs(panels) {
+/** Returns the tabs as a part. The arrow keys select another one. A panel's third entry gets the scene when the panel opens. */
+function tabsOf(go, panels) {
+  const names = panels.map(([name]) => name.toLowerCase());
+  let loaded;
+  function choose(i) {
+    loaded = undefined;
+    buttons[i].focus();
+    go({ tab: names[i] });
+  }
   const buttons = panels.map(([name], i) => h('button', {
     type: 'button', role: 'tab', id: `tab-${i}`, 'aria-controls': `panel-${i}`,
-    click: () => open(i),
+    click: () => choose(i),
     keydown: (event) => {
       const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-      if (step) {
-        open((i + step + panels.length) % panels.length).focus();
+      if (step && !event.altKey) {
+        choose((i + step + panels.length) % panels.length);
       }
     },
   }, name));
   const bodies = panels.map(([, element], i) => h('div', { role: 'tabpanel', id: `panel-${i}`, 'aria-labelledby': `tab-${i}` }, element));
-  function open(chosen) {
-    buttons.forEach((button, i) => {
-      button.setAttribute('aria-selected', i === chosen);
-      button.tabIndex = i === chosen ? 0 : -1;
-      bodies[i].hidden = i !== chosen;
-    });
-    panels[chosen][2]?.();
-    return buttons[chosen];
-  }
-  open(0);
-  return h('section', { class: 'card' }, h('div', { role: 'tablist', 'aria-label': 'Topic' }, buttons), bodies);
+  const placeOf = (view) => names.indexOf(view.tab ?? names[0]);
+  return {
+    element: h('section', { class: 'card' }, h('div', { role: 'tablist', 'aria-label': 'Topic' }, buttons), bodies),
+    prepare: (view) => buttons.forEach((button, i) => {
+      button.setAttribute('aria-selected', i === placeOf(view));
+      button.tabIndex = i === placeOf(view) ? 0 : -1;
+      bodies[i].hidden = i !== placeOf(view);
+    }),
+    async load(scene) {
+      if (placeOf(scene.view) !== loaded) {
+        loaded = placeOf(scene.view);
+        await panels[loaded][2]?.(scene);
+      }
+    },
+  };
 }

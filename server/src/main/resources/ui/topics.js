@@ -1,6 +1,6 @@
 import { get, list, offsets, post, topicPath, user } from './api.js';
 import { ask } from './dialog.js';
-import { button, card, checkbox, field, h, link, numeric, options, redraw, textInput, title } from './dom.js';
+import { button, card, checkbox, field, h, link, numeric, options, parameter, redraw, setParameter, textInput, title } from './dom.js';
 import { age, count, moment, number, size } from './format.js';
 import { Listing } from './listing.js';
 import { mayCreateTopics } from './rights.js';
@@ -28,10 +28,17 @@ export async function showTopics(main, isCurrent) {
     moreCells: measuredCells,
     empty: user ? 'There are no topics that you may see.' : 'There are no topics yet. Create the first one here, or write with any Kafka client.',
     tools: ordinary.length < topics.length && checkbox(`Show ${count(topics.length - ordinary.length, 'internal topic')}`,
-      { change: (event) => listing.show(event.target.checked ? topics : ordinary) }),
+      {
+        checked: Boolean(parameter('internal')),
+        change: ({ target }) => {
+          setParameter('internal', target.checked && 'true');
+          showChosen();
+        },
+      }),
   });
+  const showChosen = () => listing.show(parameter('internal') ? topics : ordinary);
   redraw(main, title('Topics', { tools: mayCreateTopics() && button('New topic…', askToCreate) }), card(listing.element));
-  await listing.show(ordinary);
+  await showChosen();
 }
 
 async function measuredCells({ topic_name: topic, authorized_operations: allowed }) {
@@ -92,10 +99,10 @@ function askToCreate() {
   ask({
     title: 'New topic',
     content: [field('Name', name, 'letters, digits, . _ -'), field('Partitions', partitions),
-      field('Retention', retention, 'such as 30d, or forever; empty for the default')],
+      field('Retention', retention, 'such as 30d, 1y or forever; empty for the default')],
     verb: 'Create',
     change: async () => {
-      const value = configValue('retention.ms', retention.value.trim());
+      const value = retention.value.trim() && configValue('retention.ms', retention.value.trim());
       const created = await post('/topics', {
         topic_name: name.value.trim(), partitions_count: Number(partitions.value), configs: value ? [{ name: 'retention.ms', value }] : [],
       });
@@ -105,9 +112,10 @@ function askToCreate() {
   });
 }
 
-/** Returns the inputs that each new queue or subscription needs, and their fields. */
-export async function consumerFields() {
-  const names = (await list('/topics')).filter((topic) => !isInternal(topic)).map((topic) => topic.topic_name);
+/** Returns the inputs that each new queue or subscription needs, and their fields. It offers the topics that allow `operation`. */
+export async function consumerFields(operation) {
+  const names = (await list('/topics?include_authorized_operations=true'))
+    .filter((topic) => !isInternal(topic) && (!operation || topic.authorized_operations.includes(operation))).map((topic) => topic.topic_name);
   const topic = h('select', { required: true }, h('option', { value: '' }, names.length ? 'Choose…' : 'There are no topics'),
     names.map((value) => h('option', { value }, value)));
   const name = textInput({ required: true });

@@ -1,24 +1,58 @@
 /** Turns typed times and sizes, such as 30d or 2GiB, into the numbers that the API takes. The spellings are those of the commands. */
 
+const DAY = 86_400_000n;
 const TIME_UNITS = [
-  [/^(ms|milliseconds?)$/, 1n],
-  [/^(s|secs?|seconds?)$/, 1000n],
-  [/^(m|mins?|minutes?)$/, 60_000n],
-  [/^(h|hrs?|hours?)$/, 3_600_000n],
-  [/^(d|days?)$/, 86_400_000n],
-  [/^(w|weeks?)$/, 604_800_000n],
+  [/^(y|years?)$/, 365n * DAY, 'year'],
+  [/^(w|weeks?)$/, 7n * DAY],
+  [/^(d|days?)$/, DAY, 'day'],
+  [/^(h|hrs?|hours?)$/, 3_600_000n, 'hour'],
+  [/^(m|mins?|minutes?)$/, 60_000n, 'minute'],
+  [/^(s|secs?|seconds?)$/, 1000n, 'second'],
+  [/^(ms|milliseconds?)$/, 1n, 'millisecond'],
 ];
 
-/** Returns the value of a config without its unit. Any other text stays as it is, so the API says what is wrong with it. */
+/** Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes. */
+const MONTHS_OR_MINUTES = /(?:^|[^\d hH]) *\d+ *M(?![a-zA-Z])/;
+
+/** In these configs, -1 means no limit. */
+const canBeForever = (name) => name.endsWith('retention.ms');
+
+/**
+ * Returns the value of a config without its unit. Throws if a time is unclear. Any other text stays as it is, so the API says
+ * what is wrong with it.
+ */
 export function configValue(name, text) {
-  if (name.endsWith('retention.ms') && text === 'forever') {
+  if (!name.endsWith('.ms')) {
+    return String((name.endsWith('.bytes') ? bytes(text) : undefined) ?? text);
+  }
+  if (canBeForever(name) && text.toLowerCase() === 'forever') {
     return '-1';
   }
-  return String({ ms: milliseconds, bytes }[name.match(/\.(ms|bytes)$/)?.[1]]?.(text) ?? text);
+  if (MONTHS_OR_MINUTES.test(text)) {
+    throw new Error(`${text} can mean months or minutes. Write min for minutes, or days, such as 30d.`);
+  }
+  // Zero is the same in each unit, and a negative number is no time.
+  const value = /^(0|-\d+)$/.test(text) ? text : milliseconds(text.toLowerCase());
+  if (value === undefined) {
+    throw new Error(`${name} needs a whole number with a unit: ms, s, min, h, d, w or y. For example, write 30d${canBeForever(name) ? ', or forever' : ''}.`);
+  }
+  return String(value);
+}
+
+/** Returns the value of a config as `configValue` reads it, such as "7 days". */
+export function configText(name, value) {
+  if (canBeForever(name) && value === '-1') {
+    return 'forever';
+  }
+  if (!name.endsWith('.ms') || !/^[1-9]\d*$/.test(value)) {
+    return value;
+  }
+  const [, length, unit] = TIME_UNITS.find(([, each, noun]) => noun && BigInt(value) % each === 0n);
+  return `${BigInt(value) / length} ${unit}${BigInt(value) === length ? '' : 's'}`;
 }
 
 function milliseconds(text) {
-  if (!/^(\d{1,11} *[a-z]+ *)+$/.test(text)) {
+  if (!/^(\d{1,19} *[a-z]+ *)+$/.test(text)) {
     return undefined;
   }
   const amounts = [...text.matchAll(/(\d+) *([a-z]+)/g)]

@@ -16,6 +16,7 @@ export function userListing(acls, after) {
   const mayChange = mayOnCluster('ALTER');
   return new Listing({
     noun: 'user',
+    parameter: 'users',
     columns: ['User', 'Rights', ACTIONS],
     text: (name) => name,
     cells: (name) => [name, rightsText(name, acls), mayChange && [
@@ -41,11 +42,11 @@ function passwordForm() {
   const [first, second] = [0, 1].map(() => h('input', { type: 'password', required: true, autocomplete: 'new-password' }));
   return {
     fields: [field('Password', first), field('Password again', second)],
-    async store(name) {
+    async store(name, mustExist) {
       if (first.value !== second.value) {
         throw new Error('The two passwords differ.');
       }
-      await put(userPath(name), { password: first.value });
+      await put(userPath(name), { password: first.value, must_exist: mustExist });
     },
   };
 }
@@ -83,7 +84,7 @@ function askForPassword(name, after) {
     content: [h('p', {}, 'The servers close the connections of this user. Its clients fail until they have the new password.'),
       ownLoginNote(name), password.fields],
     verb: 'Change',
-    change: () => password.store(name).then(() => `Changed the password of ${name}.`),
+    change: () => password.store(name, true).then(() => `Changed the password of ${name}.`),
     after,
   });
 }

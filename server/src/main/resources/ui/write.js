@@ -1,11 +1,12 @@
 /** The form that writes one record. */
 
 import { curlPost, getAtRoot, post, topicPath } from './api.js';
-import { checkbox, copyButton, field, h, textInput } from './dom.js';
+import { checkbox, copyButton, field, h, redraw, textInput } from './dom.js';
 import { form } from './form.js';
+import { addressOf, recordId } from './view.js';
 
-/** Returns the form, and the function that offers the subjects of the registry in it. */
-export function writeForm(topic, partitions, written) {
+/** Returns the form, and the function that offers the partitions of a scene and the subjects of the registry in it. */
+export function writeForm(topic, written) {
   const key = textInput();
   const value = h('textarea', { rows: 5, spellcheck: 'false' });
   const subjects = { value: h('select'), key: h('select') };
@@ -15,8 +16,9 @@ export function writeForm(topic, partitions, written) {
     change: ({ target }) => (key.required = value.disabled = subjects.value.disabled = target.checked),
   });
   const headers = h('textarea', { rows: 2, spellcheck: 'false', placeholder: 'source: web' });
-  const partition = h('select', {}, h('option', { value: '' }, 'automatic'),
-    partitions.map(({ partition_id: id }) => h('option', { value: id }, id)));
+  const partition = h('select', {}, h('option', { value: '' }, 'automatic'));
+  const partitionField = field('Partition', partition);
+  partitionField.hidden = true;
   const result = h('p', { class: 'caption', role: 'status' });
   const path = `${topicPath(topic)}/records`;
 
@@ -28,17 +30,28 @@ export function writeForm(topic, partitions, written) {
     headers.value.trim() && `"headers":${JSON.stringify(parseHeaders(headers.value))}`,
   ].filter(Boolean).join(',')}}`;
 
+  /** The idempotency key of each request that has not succeeded yet. Its answer may be lost, so a new try has the same key. */
+  const keys = new Map();
+
   async function change() {
     result.textContent = '';
-    const answer = await post(path, body());
+    const request = body();
+    keys.set(request, keys.get(request) ?? crypto.getRandomValues(new Uint32Array(4)).join('-'));
+    const answer = await post(path, request, undefined, { 'Idempotency-Key': keys.get(request) }).catch((cause) => {
+      throw cause.isTemporary ? new Error(`${cause.message.replace(/[^.?]$/, '$&.')} You can try again: the record is stored only once.`, { cause }) : cause;
+    });
     if (answer.error_code !== 200) {
       throw new Error(answer.message);
     }
-    result.textContent = `Stored in partition ${answer.partition_id} at offset ${answer.offset}. ${answer.warning ?? ''}`.trim();
+    keys.delete(request);
+    redraw(result, `Stored in partition ${answer.partition_id} at offset ${answer.offset}${answer.repeated ? ', by the earlier try' : ''}. ${answer.warning ?? ''} `,
+      h('a', { href: addressOf(topic, { partition: answer.partition_id, offset: answer.offset, open: [recordId(answer)] }) }, 'Show it'));
   }
 
   /** Keeps what the user has chosen. At first, that is the subject which Kafka's clients would take. */
-  async function offerSubjects() {
+  async function offerChoices({ partitions }) {
+    partition.append(...partitions.slice(partition.length - 1).map(({ partition_id: id }) => h('option', { value: id }, id)));
+    partitionField.hidden = partitions.length === 1;
     const names = await getAtRoot('/subjects');
     for (const [part, choice] of Object.entries(subjects)) {
       const chosen = subjectFields.hidden ? `${topic}-${part}` : choice.value;
@@ -51,13 +64,13 @@ export function writeForm(topic, partitions, written) {
   const element = form({
     className: 'write',
     content: [field('Value', value, 'text or JSON'), field('Key', key, 'optional'), tombstone, subjectFields,
-      field('Headers', headers, 'optional, one a line'), partitions.length > 1 && field('Partition', partition)],
+      field('Headers', headers, 'optional, one a line'), partitionField],
     buttons: [h('button', {}, 'Write record'), copyButton('Copy as curl', () => curlPost(path, body()))],
     change,
     after: () => written().then(() => result.scrollIntoView({ block: 'nearest' })),
   });
   element.append(result);
-  return [element, offerSubjects];
+  return [element, offerChoices];
 }
 
 /** Returns the key or the value as a field of the request. */

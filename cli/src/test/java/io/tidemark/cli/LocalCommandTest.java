@@ -56,7 +56,7 @@ class LocalCommandTest {
         assertThat(parse("--no-auto-create-topics").brokerSettings().createsTopics())
                 .isFalse();
         assertRejected(
-                "--default-retention 30 is neither forever nor a time with a unit (ms, s, m, h or d), such as 30d",
+                "--default-retention 30 is neither forever nor a time with a unit (ms, s, m, h, d, w or y), such as 30d",
                 "--default-retention",
                 "30");
         assertRejected("--default-partitions 1001 is not a number from 1 to 1000", "--default-partitions", "1001");

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Serves the web page on loopback, and passes its calls on to an API with the user's login. Thread-safe.
  *
  * <p>Other sites and other users of this machine can reach the port. So each call needs a random token, which the page
- * takes from its own address. It is no cookie, because a browser sends a cookie to every port of a host.
+ * takes from its first address. It is no cookie, because a browser sends a cookie to every port of a host.
  */
 public final class PageRelay implements AutoCloseable {
     /** A browser opens six connections. Each thread holds at most one body and one answer. */
@@ -111,7 +111,10 @@ public final class PageRelay implements AutoCloseable {
             return PageFiles.file(path.substring("/ui/".length()));
         }
         if (path.equals("/")) {
-            requireToken("token=", target.getRawQuery());
+            // The page has moved the token out of its address, and sends it with each call.
+            if (!"token".equals(target.getRawQuery())) {
+                requireToken("token=", target.getRawQuery());
+            }
             return PageFiles.start();
         }
         requireToken("Bearer ", headers.getFirst("Authorization"));

@@ -269,6 +269,23 @@ class ClusterPagesIT extends PageWithLogins {
         user.looksAt("bill");
     }
 
+    @Test
+    @Nightly
+    void newPasswordOfARemovedUserIsRefused() {
+        String name = unique("gone");
+        secure.addUser(name);
+        open(ADMIN, "access");
+        user.click("Change password of " + name);
+        user.fill("Password", "a new password");
+        user.fill("Password again", "a new password");
+        admin.send("DELETE", "users/" + name, "");
+
+        user.click("Change");
+
+        user.sees("dialog [role=alert]", "There is no such user");
+        assertThat(admin.get("users").body()).doesNotContain(name);
+    }
+
     private void typeDenialOfAlter(String name) {
         user.click("Add ACLs");
         user.fill("User", name);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Nightly;
 import java.io.IOException;
+import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +47,9 @@ final class CreationPageIT extends PageWithLogins {
     @Test
     @Nightly
     void userWithoutTheGroupLearnsWhatAQueueNeeds() {
-        fillConsumer(userWho(ResourceType.TOPIC, topic, AclOperation.READ), "queue", "not-mine");
+        String worker = userWho(ResourceType.TOPIC, topic, AclOperation.READ);
+        secure.allow(worker, AclOperation.READ, ResourceType.GROUP, "mine");
+        fillConsumer(worker, "queue", "not-mine");
 
         user.click("Create");
 
@@ -100,7 +103,9 @@ final class CreationPageIT extends PageWithLogins {
     @CsvSource({
         "retention.ms, 30d, for 30 days, 2592000000",
         "retention.ms, 1h 30min, for 90 minutes, 5400000",
-        "retention.ms, forever, kept forever, -1",
+        "retention.ms, 1y, for 1 year, 31536000000",
+        "retention.ms, 30D, for 30 days, 2592000000",
+        "retention.ms, Forever, kept forever, -1",
         "retention.bytes, 1.5GiB, per partition, 1610612736"
     })
     @Nightly
@@ -114,6 +119,68 @@ final class CreationPageIT extends PageWithLogins {
         user.confirm("Save");
 
         assertThat(config(topic, name)).isEqualTo(stored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, needs a whole number with a unit", "1.5d, needs a whole number with a unit", "6M, can mean months or minutes"})
+    @Nightly
+    void unclearTimeIsRefusedWithTheUnits(String typed, String reason) {
+        open(ADMIN, "topics/" + topic + "?tab=settings");
+        user.click("Edit retention.ms");
+        browser.type(typed);
+
+        user.click("Save");
+
+        user.sees(PROBLEM, reason);
+        assertThat(config(topic, "retention.ms")).isEqualTo("-1");
+    }
+
+    @Test
+    @Nightly
+    void queueWithAUsedNameShowsTheSettingsThatItsGroupKeeps() throws IOException {
+        String group = unique("used");
+        String path = "topics/" + topic + "/queues/" + group;
+        admin.json("PUT", path, "{'retry_backoff_ms':3000}");
+        admin.send("DELETE", path, "");
+        fillConsumer(ADMIN, "queue", group);
+
+        user.sees("dialog", "keeps them: dead letters in dlq." + group + ", and a wait of 3 seconds");
+
+        assertThat(user.texts("dialog .check")).isEmpty();
+        user.looksAt("used-queue");
+        admin.send("POST", "groups/" + group + "/configs:alter", "{'data':[{'name':'tidemark.retry.backoff.ms','value':'0'}]}");
+        user.click("Create");
+        assertThat(user.sees("dialog", "other settings")).contains("no wait");
+        user.confirm("Create");
+        assertThat(admin.json("GET", path, "").path("retry_backoff_ms").asInt(-1)).isZero();
+    }
+
+    @Test
+    @Nightly
+    void newQueueHasNeitherSettingIfItsBoxesAreOff() {
+        fillConsumer(ADMIN, "queue", unique("bare"));
+        user.click("Keep records");
+        user.click("Wait 10 seconds");
+
+        user.confirm("Create");
+
+        user.sees("#done", "with no dead letters, and no wait");
+    }
+
+    @Test
+    @Nightly
+    void readerIsOfferedNoForm() {
+        admin.json("POST", "topics/" + topic + "/records", "{'value':{'type':'JSONSCHEMA','subject':'shared','schema':'{}','data':1}}");
+        String reader = userWho(ResourceType.TOPIC, topic, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS);
+
+        for (String view : List.of("", "groups", "subscriptions", "queues", "schemas", "schemas/shared", "tables")) {
+            open(reader, view);
+            assertThat(user.buttons()).as(view).noneMatch(button -> button.endsWith("…"));
+        }
+        for (String tab : List.of("write", "partitions", "consumers", "settings", "table")) {
+            open(reader, "topics/" + topic + "?tab=" + tab);
+            assertThat(user.texts("[role=tabpanel] :is(form, button)")).as(tab).isEmpty();
+        }
     }
 
     @Test

@@ -41,6 +41,11 @@ class FindPageIT extends PageWithLogins {
 
         user.fill("Search", search.typed());
 
+        if (!search.warning().isEmpty()) {
+            user.sees(STATUS, search.warning());
+            seesOffsets("");
+            return;
+        }
         if (!search.isEmpty()) {
             int matches = search.answer().split(" ", -1).length;
             user.sees(STATUS, matches + " matching record");
@@ -55,9 +60,6 @@ class FindPageIT extends PageWithLogins {
         } else {
             user.sees(HINTS, search.hint());
         }
-        String reading = String.join(" ", user.texts(".conditions"));
-        assertThat(reading).contains(search.warning());
-        assertThat(reading.contains("the value is")).isEqualTo(!search.warning().isEmpty());
     }
 
     @ParameterizedTest
@@ -179,7 +181,7 @@ class FindPageIT extends PageWithLogins {
     @Test
     void searchedFieldsAreTheFirstColumns() throws IOException {
         open(ADMIN, "topics/shop?order=time");
-        assertThat(user.texts(".records th")).endsWith("Key", "city", "sum", "paid", "user.id", "value.key");
+        assertThat(user.texts(".records th")).endsWith("Key", "Plain value", "city", "sum", "paid", "user.id", "value.key");
         assertThat(user.texts(".records .value")).containsExactly("city=Oslo");
         user.looksAt("columns");
 
@@ -426,12 +428,12 @@ class FindPageIT extends PageWithLogins {
             delimiter = '|',
             value = {"amount>99,50|amount", "sent >= 01.01.2022|sent", "city=Oslo and amount>£1|amount"})
     @Nightly
-    void boundInAnotherFormGetsAWarning(String search, String field) throws IOException {
+    void boundInAnotherFormIsRefused(String search, String field) throws IOException {
         open(ADMIN, "topics/paid");
 
         user.fill("Search", search);
 
-        user.sees(".conditions:not([hidden])", "This does not compare " + field);
+        user.sees(STATUS, "cannot compare " + field + " with that");
         user.looksAt("bound-" + field);
     }
 

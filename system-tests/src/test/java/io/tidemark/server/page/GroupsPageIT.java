@@ -170,8 +170,39 @@ class GroupsPageIT extends PageWithLogins {
 
         user.click("Reset");
 
-        user.sees("dialog [role=alert]", name + " lacks the permission READ on the group");
+        user.sees("dialog [role=alert]", name + " lacks the permission DESCRIBE on the group");
         assertThat(offsets()).isEqualTo("43 250");
+    }
+
+    @Test
+    @Nightly
+    void deletionOfATopicNamesAllThatGoesAlsoWhatComesDuringTheQuestion() throws IOException {
+        String path = "topics/" + topic;
+        admin.json("PUT", path + "/subscriptions/mailer", "{'function':'http://127.0.0.1:1/mail'}");
+        Map<String, Object> settings = secure.clientSettings(ADMIN);
+        settings.putAll(Map.of("group.id", "without-commit", "enable.auto.commit", false, "auto.offset.reset", "earliest"));
+        try (KafkaConsumer<String, String> member =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of(topic));
+            ConditionWaiter.holds(
+                    "the member reads",
+                    () -> !member.poll(Duration.ofMillis(100)).isEmpty());
+            open(ADMIN, path + "?tab=settings");
+            user.click("Delete topic");
+            assertThat(user.sees("dialog", "1,000 records"))
+                    .contains("subscription mailer, which calls http://127.0.0.1:1/mail", "group " + group, "without-commit, which has 1 running consumer", "These stay: the dead letters in " + topic + ".mailer.dead");
+            admin.json("PUT", path + "/queues/packers", "{}");
+            admin.json("PUT", path + "/queues/packers/function", "{'function':'http://127.0.0.1:1/pack'}");
+            user.fill("Type its name", topic);
+
+            user.click("Delete");
+
+            assertThat(user.sees("dialog", "have changed")).contains("queue packers, which calls http://127.0.0.1:1/pack", "dlq.packers");
+            assertThat(admin.get(path).statusCode()).isEqualTo(200);
+            user.looksAt("delete-topic");
+            user.confirm("Delete");
+        }
+        assertThat(admin.get(path).statusCode()).isEqualTo(404);
     }
 
     @Test

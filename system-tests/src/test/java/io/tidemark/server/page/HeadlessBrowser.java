@@ -186,6 +186,18 @@ final class HeadlessBrowser implements AutoCloseable {
         await("document.body?.dataset.ready");
     }
 
+    void reload() {
+        run("delete document.body.dataset.ready");
+        call("Page.reload", Map.of());
+        ConditionWaiter.holds("the page is loaded again", () -> {
+            try {
+                return run("Boolean(document.body?.dataset.ready)").booleanValue();
+            } catch (AssertionError e) {
+                return false; // the old page has ended during the call
+            }
+        });
+    }
+
     void resize(int width, int height) {
         call(
                 "Emulation.setDeviceMetricsOverride",
@@ -243,7 +255,7 @@ final class HeadlessBrowser implements AutoCloseable {
                 "windowsVirtualKeyCode",
                 KEY_CODES.getOrDefault(key, 0),
                 "text",
-                key.equals("Enter") ? "\r" : "");
+                key.equals("Enter") ? "\r" : key.matches("\\d") ? key : "");
         call("Input.dispatchKeyEvent", event);
         call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "code", key));
     }

@@ -11,6 +11,7 @@ import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.net.URI;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,21 @@ class PageWithoutServerIT extends PageWithLogins {
     }
 
     @Test
+    void linkHasNoTokenAndWorksOnlyInThisBrowser() {
+        run("write", "shared", "tea");
+        browser.open(URI.create(address + "#/topics/shared"), 1366, 860);
+        String link = browser.run("location.href").asText();
+        assertThat(link).endsWith("/?token#/topics/shared");
+
+        browser.open(URI.create(link), 1366, 860);
+        user.sees("#panel-0", "tea");
+        browser.forgetLogins();
+        browser.open(URI.create(link), 1366, 860);
+
+        user.sees("main", "The token is missing or old");
+    }
+
+    @Test
     @Nightly
     void liveViewPollsAndGoesOnAfterAnOutage() {
         run("write", "live", "old");
@@ -78,6 +94,26 @@ class PageWithoutServerIT extends PageWithLogins {
 
             user.sees("main", "1 partition");
             user.sees("#panel-0", "sound");
+        }
+    }
+
+    @Test
+    @Nightly
+    void writeWhoseAnswerTheGatewayLosesIsStoredOnce() throws IOException {
+        run("topics", "create", "once", "--partitions=6");
+        AtomicBoolean losesAnswer = new AtomicBoolean();
+        try (UnreliableProxy api = new UnreliableProxy(gateway.url(), request -> losesAnswer.get() ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
+            openThrough(api, "#/topics/once?tab=write");
+            user.fill("Value", "tea");
+            losesAnswer.set(true);
+            user.click("Write record");
+            user.sees(".write [role=alert]", "You can try again");
+            losesAnswer.set(false);
+
+            user.click("Write record");
+
+            user.sees(".write [role=status]", "by the earlier try");
+            user.sees(".timeline", "1 record");
         }
     }
 

@@ -156,11 +156,43 @@ class QueuesPageIT extends PageWithLogins {
         user.click("Pause");
         user.sees("main", "State paused");
         user.looksAt("queue-function-paused");
+        open(ADMIN, "queues?filter=" + group);
+        assertThat(user.sees("tbody", "paused")).contains("cannot connect");
+        user.looksAt("queues-paused");
+        user.click(group);
         user.click("Resume");
         assertThat(user.sees("main", "Pause")).doesNotContain("paused");
         user.click("Remove function");
         user.confirm("Remove");
         user.sees("main", "This queue calls no function");
+    }
+
+    @Test
+    @Nightly
+    void listShowsAFunctionThatFails() throws IOException {
+        admin.json("PUT", path + "/function", "{'function':'http://127.0.0.1:" + FreePort.find() + "/'}");
+        deleteAfterwards(path);
+        ConditionWaiter.holds("a call has failed", () -> admin.get(path).body().contains("cannot connect"));
+
+        open(ADMIN, "queues?filter=" + group);
+
+        user.sees("tbody", "cannot connect");
+    }
+
+    @Test
+    @Nightly
+    void latestLeavesAQueueWhoseWorkersHavePassedItMeanwhile() {
+        open(ADMIN, view);
+        user.click("Reset");
+        user.choose("Continue at", "latest");
+        user.sees("dialog", "It skips 2 records");
+        write(topic, "salt");
+        receiveAnd("ACCEPT", 3);
+
+        user.confirm("Reset");
+
+        user.sees("#done", "had passed that end meanwhile");
+        assertThat(admin.json("POST", path + "/deliveries:receive", "{}").path("data")).isEmpty();
     }
 
     private void receiveAnd(String type, long offset) {

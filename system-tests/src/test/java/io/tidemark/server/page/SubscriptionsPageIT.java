@@ -19,6 +19,8 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test has a topic, and a function that fails until the test repairs it. */
 @Nightly
@@ -116,6 +118,56 @@ class SubscriptionsPageIT extends PageWithLogins {
         open(ADMIN, view);
         user.click(topic + ".mailer.dead");
         user.sees(".records", ERROR);
+    }
+
+    @Test
+    void stuckRedriveIsShownWithItsError() throws IOException {
+        subscribe(true);
+        write(topic, "tea");
+        awaitSum("dead_letters", 1);
+        function.stop(0);
+        admin.json("POST", path + ":redrive", "{}");
+        ConditionWaiter.until(() -> admin.get("topics/" + topic + ".mailer.dead/subscriptions/redrive").body(), redrive -> redrive.contains("cannot connect"));
+
+        open(ADMIN, view);
+
+        assertThat(user.sees("main", "its redrive is stuck")).contains("1 dead letter left", "cannot connect");
+        assertThat(user.buttons()).contains("Retry");
+        user.looksAt("stuck-redrive");
+    }
+
+    /** @param isLate whether the records come after the page's last look at the position */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void latestLeavesASubscriptionThatHasPassedItMeanwhile(boolean isLate) {
+        isRepaired.set(true);
+        subscribe(true);
+        open(ADMIN, view);
+        user.click("Reset");
+        user.choose("Continue at", "latest");
+        user.sees("dialog", "reads none again");
+        browser.run("""
+            (send => { const held = new Promise((go) => (window.release = go)); window.fetch = async (url, options) => {
+              if (url.endsWith(':seek')) { window.isHeld = true; await held; }
+              return send(url, options);
+            }; })(window.fetch)""");
+        if (isLate) {
+            user.click("Reset");
+            browser.await("window.isHeld");
+        }
+        for (int i = 0; i < 5; i++) {
+            admin.json("POST", "topics/" + topic + "/records", "{'partition_id':0}");
+        }
+        awaitSum("next_offset", 5);
+        admin.json("POST", path + ":pause", "{}");
+
+        browser.run("release()");
+        if (!isLate) {
+            user.click("Reset");
+        }
+
+        assertThat(user.sees("#done", "mailer")).contains(isLate ? "reads none again" : "had passed that end meanwhile");
+        assertThat(admin.json("GET", path, "").findValuesAsText("next_offset")).containsExactly("5", "0");
     }
 
     @Test

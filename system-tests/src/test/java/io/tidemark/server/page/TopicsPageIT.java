@@ -63,7 +63,7 @@ class TopicsPageIT extends PageWithLogins {
         user.click("Settings");
         user.looksAt("settings");
         user.click("Edit retention.ms");
-        browser.type("129600000");
+        browser.type("36h");
         assertThat(user.sees("dialog", "records kept for 36 hours")).contains("cannot be undone");
         user.looksAt("config");
         browser.press("Enter");
@@ -71,11 +71,11 @@ class TopicsPageIT extends PageWithLogins {
         assertThat(retention().path("value").asText()).isEqualTo("129600000");
 
         user.click("Edit retention.ms");
-        user.click("Use the default: 604800000");
+        user.click("Use the default: 7 days");
         assertThat(user.sees("dialog", "records kept for 7 days")).doesNotContain("cannot be undone");
         user.confirm("Save");
 
-        user.sees(".configs", "retention.ms 604800000 default");
+        user.sees(".configs", "retention.ms 7 days default");
         assertThat(retention().path("is_default").asBoolean()).isTrue();
     }
 
@@ -249,7 +249,7 @@ class TopicsPageIT extends PageWithLogins {
         write(topic, "tea");
         open(ADMIN, "topics/" + topic);
         browser.resize(375, 860);
-        assertThat(user.buttons()).containsExactly("Menu", "Times", "Options");
+        assertThat(user.texts("button:not([role=tab], .bars *, .opener)")).containsExactly("Menu", "Times", "Options");
 
         List.of("Menu", "Times", "Options").forEach(user::click);
 

@@ -47,11 +47,7 @@ class WebPageIT {
 
     /** JavaScript that finds the timeline bar that the test clicks: the bar that covers 20 May 2026, 16:27. */
     private static final String BAR_OF_20_MAY = """
-        (() => {
-          const [from, to] = [...document.querySelectorAll('.range input')].map((field) => Date.parse(field.value));
-          const bars = document.querySelector('.bars').children;
-          return bars[Math.floor(((Date.parse('2026-05-20T16:27') - from) / (to - from)) * bars.length)];
-        })()""";
+        [...document.querySelector('.bars').children].findLast((bar) => bar.dataset.from <= Date.parse('2026-05-20T16:27'))""";
 
     private static ServerProcess server;
     private static HeadlessBrowser browser;
@@ -169,10 +165,9 @@ class WebPageIT {
                 .map(line -> Instant.parse(line.replaceFirst("^\\D*(\\S+) (\\S{8}).*", "$1T$2Z")))
                 .toList();
         open("/#/topics/installs");
-        JsonNode range =
-                browser.run("[...document.querySelectorAll('.range input')].map(field => Date.parse(field.value))");
+        long start = browser.run("Number(document.querySelector('.bars button').dataset.from)").longValue();
         List<String> bars = barCounts();
-        ZonedDateTime first = Instant.ofEpochMilli(range.get(0).longValue()).atZone(ZoneOffset.UTC);
+        ZonedDateTime first = Instant.ofEpochMilli(start).atZone(ZoneOffset.UTC);
         // The sample begins in June, and the time line ends today.
         ChronoUnit unit = first.getDayOfYear() == 1 ? ChronoUnit.YEARS : ChronoUnit.MONTHS;
 
@@ -383,7 +378,6 @@ class WebPageIT {
         user.sees(STATUS, "200 records so far");
         assertThat(user.focused()).isEqualTo("Show more");
 
-        browser.run("document.querySelector('select[aria-label=Export]').focus()");
         export("csv", downloads);
         assertThat(user.focused()).startsWith("Export");
     }
@@ -437,6 +431,7 @@ class WebPageIT {
         assertThat(browser.text(".records tbody")).contains("coffee").doesNotContain("aborted");
         export("jsonl", downloads);
         assertThat(browser.text(".export")).contains("holds back 1 offset of partition 0", "may yet be aborted");
+        assertThat(downloaded(downloads, "undone-incomplete.jsonl")).content(StandardCharsets.UTF_8).doesNotContain("coffee");
         send("POST", "/transactions/undo:end", "{..." + producer + ", committed: false}");
         String partition =
                 request("GET", "/topics/undone/partitions/0", "undefined") + ".then(answer => answer.json())";
@@ -488,10 +483,11 @@ class WebPageIT {
         browser.click("#tab-4");
         assertThat(browser.text(".subtitle")).endsWith("records kept for 36 hours");
         assertThat(browser.text(".configs"))
-                .containsPattern("retention.ms\\s+129600000\\s+set")
+                .containsPattern("retention.ms\\s+36 hours\\s+set")
                 .containsPattern("cleanup.policy\\s+delete\\s+default");
 
         browser.click(".deletion > button");
+        awaitText("dialog", "Type its name");
         browser.type("doom");
         browser.press("Enter");
         assertThat(browser.run("document.querySelector('.danger').disabled").booleanValue())
@@ -554,7 +550,7 @@ class WebPageIT {
                 .isEqualTo("0, 3; 1, 0; 2, 0; 3, 0; 4, 0; 5, 0");
         assertThat(copiedCommand()).contains("text/event-stream", "page_token=latest");
         browser.click("button[aria-pressed='true'].quiet-button");
-        awaitText(STATUS, "Stopped after 6 new records");
+        awaitText(STATUS, "9 records");
     }
 
     @Test
@@ -672,7 +668,7 @@ class WebPageIT {
 
     private static String copiedCommand() {
         browser.run("window.copied = ''; navigator.clipboard.writeText = async (text) => { window.copied = text; }");
-        browser.click("#panel-0 .extra button:last-child");
+        browser.click(".above-records .extra button:last-child");
         browser.await("window.copied");
         return browser.run("window.copied").textValue();
     }
@@ -683,12 +679,12 @@ class WebPageIT {
         write("sql", "{value: {type: 'JSON', data: {id: 1}}}");
         open("/#/topics/sql");
         browser.click("#tab-5");
-        browser.await("document.querySelector('.iceberg input')");
-        browser.click(".iceberg input");
+        browser.await("document.querySelector('.iceberg .field input')");
+        browser.click(".iceberg .field input");
         browser.type("id long, note string /<img>, price");
         browser.click(".iceberg button");
         awaitText(".iceberg .problem", "'price' is no column");
-        browser.run("document.querySelector('.iceberg input').value += ' decimal(9,2)'");
+        browser.run("document.querySelector('.iceberg .field input').value += ' decimal(9,2)'");
         browser.click(".iceberg button");
         awaitText(".iceberg dl", "Active");
 
@@ -699,7 +695,7 @@ class WebPageIT {
         browser.await("document.querySelector('.tables tbody')");
         assertThat(browser.run("""
                         (() => {
-                          const [, state, lag, error] = document.querySelector('.tables tbody tr').cells;
+                          const [, state, lag, , error] = document.querySelector('.tables tbody tr').cells;
                           error.textContent = 'x'.repeat(1000);
                           return [state, lag].map((cell) => {
                             const text = document.createRange();
@@ -746,6 +742,36 @@ class WebPageIT {
         browser.await("/Dropped|has no table/.test(document.querySelector('.iceberg').textContent)");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Nightly
+    void tableOfAnAvroTopicHasItsValuesAndCountsRowsWithErrors(boolean takesSchema) throws IOException {
+        String topic = "avro-" + takesSchema;
+        PageUser user = new PageUser(browser);
+        createTopic(topic);
+        write(topic, """
+            {value: {type: 'AVRO', data: {id: 7, name: 'tea', price: 2}, schema: JSON.stringify({type: 'record', name: 'Item',
+              fields: [{name: 'id', type: 'long'}, {name: 'name', type: 'string'}, {name: 'price', type: 'int'}]})}}""");
+        write(topic, "{value: {type: 'STRING', data: 'no Avro'}}");
+        open("/#/topics/" + topic + "?tab=table");
+        user.fill("Typed columns", "id long, name string");
+        if (!takesSchema) {
+            user.click("A column for each field");
+        }
+        user.looksAt("new-table");
+        user.click("Create table");
+        awaitText(".iceberg dl", "Active");
+
+        assertThat(CommandResult.of("tables", "wait", topic, "--timeout", "120", "--url", url.toString()).out())
+                .contains("Rows with a value that does not fit: 1.");
+
+        user.click("Refresh");
+        String shown = user.sees(".iceberg", "Rows with errors 1.");
+        assertThat(shown).contains(takesSchema ? "price long from the schema" : "Add the columns of the schema");
+        user.looksAt("table-" + takesSchema);
+        send("DELETE", "/topics/" + topic + "/table", "undefined");
+    }
+
     @Test
     @Nightly
     void recordsWithASchemaShowAndExportTheirJsonWithAllDigits(@TempDir Path downloads) throws IOException {
@@ -761,7 +787,7 @@ class WebPageIT {
 
         open("/#/topics/written");
 
-        assertThat(new PageUser(browser).texts(".records .cell")).containsExactly("9007199254740993", "12.50");
+        assertThat(new PageUser(browser).texts(".records .cell:not(:empty)")).containsExactly("9007199254740993", "12.50");
         assertThat(browser.text(".records .binary"))
                 .isEqualToIgnoringWhitespace(
                         HexFormat.of().formatHex(Base64.getDecoder().decode(broken)));
@@ -814,7 +840,7 @@ class WebPageIT {
 
     private static void export(String format, Path downloads) {
         browser.saveDownloadsIn(downloads);
-        choose("select[aria-label=Export]", format);
+        new PageUser(browser).click(format.equals("csv") ? "Export CSV" : "Export JSON Lines");
         awaitText(".export", "Exported");
     }
 

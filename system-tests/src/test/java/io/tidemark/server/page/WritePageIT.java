@@ -10,7 +10,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The form that writes a record. */
-@Nightly
 class WritePageIT extends PageWithLogins {
     private String topic;
 
@@ -20,6 +19,7 @@ class WritePageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void secondClickWritesNothingEvenIfTheFirstIsDone() {
         openForm();
         user.fill("Value", "tea");
@@ -37,6 +37,7 @@ class WritePageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void formIsNotSentAgainBeforeItsAnswer() {
         openForm();
 
@@ -47,6 +48,7 @@ class WritePageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void headerLineIsStoredOrRefused() {
         openForm();
         user.fill("Headers", "source=web\n\nlink=http://a\nquery: a=b\nurgent");
@@ -65,6 +67,7 @@ class WritePageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void jsonIsWrittenWithTheSubjectOfTheTopicAndAllItsDigits() throws IOException {
         admin.json(
                 "POST",
@@ -91,6 +94,7 @@ class WritePageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void tombstoneIsWrittenAndLooksLikeNoText() throws IOException {
         write(topic, "–");
         write(topic, "");
@@ -106,6 +110,29 @@ class WritePageIT extends PageWithLogins {
         assertThat(user.texts(".value .absent")).containsExactly("tombstone", "empty");
         assertThat(user.texts(".value .text")).containsExactly("–");
         user.looksAt("tombstone");
+    }
+
+    @Test
+    void tryAfterALostAnswerStoresTheRecordOnceAndASecondWriteStoresItAgain() {
+        openForm();
+        browser.run("""
+            (send => { window.fetch = async (url, options) => {
+              const answer = await send(url, options);
+              if (!url.endsWith('/records')) return answer;
+              window.fetch = send;
+              throw new TypeError('Failed to fetch');
+            }; })(window.fetch)""");
+        user.fill("Value", "tea");
+        user.click("Write record");
+        user.sees(".write [role=alert]", "You can try again");
+
+        user.click("Write record");
+
+        user.sees(".write [role=status]", "at offset 0, by the earlier try");
+        awaitStored(0);
+        assertThat(records()).hasSize(1);
+        user.click("Write record");
+        awaitStored(1);
     }
 
     private void openForm() {

@@ -1,0 +1,109 @@
+// @ts-check
+
+/** Asks before a topic is deleted, and names all that goes with it, and what stays. */
+
+import { get, getAtRoot, getIfKnown, list, remove, segment, topicPath, user } from './api.js';
+import { ask } from './dialog.js';
+import { field, h, redraw, textInput } from './dom.js';
+import { count, sum } from './format.js';
+import { backlog } from './groups.js';
+
+/**
+ * @typedef {{goes: string[], stays: string[]}} Effects
+ * @typedef {{consumer_group_id: string, consumer_count: number, authorized_operations: string[]}} Group
+ */
+
+/** A new AWS account runs only ten functions at once. */
+const PARALLEL = 4;
+
+/**
+ * @param {string} topic
+ * @param {string[]} allowed the operations that the user may do with the topic
+ */
+export async function askToDelete(topic, allowed) {
+  let shown = await effectsOf(topic, allowed);
+  const records = h('span');
+  const lists = h('div', { class: 'effects' });
+  const name = textInput({ input: () => (confirm.disabled = name.value !== topic) });
+  /** @type {(lines: any[]) => HTMLElement} */
+  const bullets = (lines) => h('ul', {}, lines.map((line) => h('li', {}, line)));
+  const draw = () => redraw(lists,
+    h('p', {}, 'This deletes for good:'), bullets([records, ...shown.goes]),
+    shown.stays.length > 0 && [h('p', {}, 'These stay:'), bullets(shown.stays)],
+    Boolean(user) && h('p', { class: 'quiet' }, 'The ACLs stay. Consumers that you may not see are not listed.'));
+  const { data: partitions } = await get(`${topicPath(topic)}/partitions`, undefined);
+  records.textContent = `all records, now about ${count(sum(partitions, 'high_watermark') - sum(partitions, 'log_start_offset'), 'record')}`;
+  draw();
+  const confirm = ask({
+    title: `Delete the topic ${topic}?`,
+    content: [lists, field('Type its name to go on', name, undefined)],
+    verb: 'Delete',
+    isDangerous: true,
+    change: async () => {
+      const before = shown;
+      shown = await effectsOf(topic, allowed);
+      if (shown.goes.some((line) => !before.goes.includes(line))) {
+        draw();
+        throw new Error('The consumers of this topic have changed. Read the list again, and then confirm.');
+      }
+      await remove(topicPath(topic));
+      return `Deleted the topic ${topic}.`;
+    },
+    after: () => (location.hash = '/'),
+  });
+  confirm.disabled = true;
+}
+
+/** @type {(topic: string, allowed: string[]) => Promise<Effects>} */
+async function effectsOf(topic, allowed) {
+  const path = topicPath(topic);
+  const [subscriptions, queueNames, groups, table, subjects] = await Promise.all([
+    allowed.includes('READ') ? list(`${path}/subscriptions`) : [],
+    list('/queues'),
+    groupsOf(topic),
+    allowed.includes('DESCRIBE_CONFIGS') ? getIfKnown(`${path}/table`) : undefined,
+    getAtRoot('/subjects'),
+  ]);
+  const queues = await inTurns(queueNames.filter((queue) => queue.topic_name === topic),
+    (queue) => get(`${path}/queues/${segment(queue.group_id)}`, undefined));
+  const letters = [...subscriptions.filter((each) => each.dead_letters).map((each) => `${topic}.${each.subscription_name}.dead`),
+    ...queues.map((queue) => queue.dead_letter_topic)];
+  return {
+    goes: [
+      ...subscriptions.map((each) => `the subscription ${each.subscription_name}, which calls ${each.function}`),
+      ...queues.map((queue) => `the queue ${queue.group_id}, ${queue.function ? `which calls ${queue.function.function}` : 'whose workers get no more records'}`),
+      ...groups.map(({ consumer_group_id: id, consumer_count: members }) =>
+        `the offsets of the group ${id}${members ? `, which has ${count(members, 'running consumer')}` : ''}`),
+    ],
+    stays: [
+      ...(table ? [`the table ${table.table_name} with its rows`] : []),
+      ...[...new Set(letters)].filter((name) => name && name !== topic).map((name) => `the dead letters in ${name}`),
+      ...[`${topic}-key`, `${topic}-value`].filter((subject) => subjects.includes(subject)).map((subject) => `the schemas of ${subject}`),
+    ],
+  };
+}
+
+/**
+ * Returns the groups that have offsets in a topic, and those whose members read it without any.
+ *
+ * @type {(topic: string) => Promise<Group[]>}
+ */
+async function groupsOf(topic) {
+  /** @type {Group[][]} */
+  const [committed, all] = await Promise.all([`${topicPath(topic)}/consumer-groups`, '/consumer-groups']
+    .map(async (path) => (await getIfKnown(path))?.data ?? []));
+  const running = all.filter((group) => group.consumer_count > 0 && group.authorized_operations.includes('DESCRIBE')
+    && !committed.some((each) => each.consumer_group_id === group.consumer_group_id));
+  /** @type {Array<Array<{topic_name: string}>>} */
+  const lags = await inTurns(running, (group) => backlog(group.consumer_group_id));
+  return [...committed, ...running.filter((_, i) => lags[i].some((lag) => lag.topic_name === topic))];
+}
+
+/** @type {<T, R>(entries: T[], read: (entry: T) => Promise<R>) => Promise<R[]>} */
+async function inTurns(entries, read) {
+  const results = [];
+  for (let i = 0; i < entries.length; i += PARALLEL) {
+    results.push(...await Promise.all(entries.slice(i, i + PARALLEL).map(read)));
+  }
+  return results;
+}

@@ -1,0 +1,64 @@
+// @ts-check
+
+/** A scene is a view together with what the API says about it now. All parts of a topic's page draw the same scene. */
+
+import { get, topicPath } from './api.js';
+import { dependsOnFields, needsCase, parameters, readSearch } from './conditions.js';
+import { iso } from './format.js';
+import { sample } from './sample.js';
+
+/**
+ * @import {View} from './view.js'
+ *
+ * @typedef {{partition_id: number, log_start_offset: number, last_stable_offset: number, high_watermark: number, size_bytes: number}} Partition
+ * @typedef {{conditions: any[], search?: string, other?: string, refusal?: string | false}} Reading as `readSearch` returns it
+ * @typedef {Record<string, string | number | boolean | undefined>} Query parameters of the API
+ *
+ * @typedef {object} Scene
+ * @property {View} view
+ * @property {Partition[]} partitions
+ * @property {Error} [error] why the partitions are those of an earlier scene
+ * @property {string} stamp changes when the topic's records do
+ * @property {Reading} typed what the words in the search box mean without "Search for this as text"
+ * @property {Reading} reading what is searched. With a `refusal`, no part may claim a result.
+ * @property {Query} filter selects the records by partition and content
+ * @property {Query} range the filter with the selected times. It does not know `view.offset` and `view.live`.
+ *
+ * @typedef {object} Part
+ * @property {(view: View) => void} prepare shows the user's choices at once, and ends the requests for other ones
+ * @property {(scene: Scene) => Promise<unknown> | void} load reads what it shows, unless it has that already
+ * @property {() => void} [close] ends all requests
+ */
+
+const NEEDS_CASE = 'Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.';
+
+let failures = 0;
+
+/**
+ * Never fails. If the API does not answer, each part meets that error itself, and says so in its own place.
+ *
+ * @param {string} topic
+ * @param {View} view
+ * @param {{mayRead: boolean, partitions: Partition[], signal: AbortSignal}} context `partitions` are the last known ones
+ * @returns {Promise<Scene>}
+ */
+export async function readScene(topic, view, { mayRead, partitions, signal }) {
+  const words = view.search ?? '';
+  const [state, sampled] = await Promise.all([
+    get(`${topicPath(topic)}/partitions`, signal).then(
+      ({ data }) => ({ partitions: data, stamp: stampOf(data) }), (error) => ({ partitions, error, stamp: `failure ${++failures}` })),
+    mayRead && dependsOnFields(words) ? sample(topic, {}, signal).catch(() => undefined) : undefined,
+  ]);
+  /** @type {Reading} */
+  const typed = readSearch(words, sampled?.fields);
+  typed.refusal ||= view.ignore_case && typed.conditions.some(needsCase) && NEEDS_CASE;
+  const reading = view.only_text ? { conditions: [], search: view.search } : typed;
+  const { key, filters } = parameters(reading.conditions, view.ignore_case);
+  const { search } = reading;
+  const filter = { partition: view.partition, key, filters, search, ignore_case: search && view.ignore_case, decimal_mark: filters && view.decimal_mark };
+  const [from, to] = [view.from, view.to].map((time) => (time === undefined ? undefined : iso(time)));
+  return { ...state, view, typed, reading, filter, range: { from, to, ...filter } };
+}
+
+/** @type {(partitions: Partition[]) => string} */
+const stampOf = (partitions) => String(partitions.map((each) => [each.log_start_offset, each.last_stable_offset, each.high_watermark, each.size_bytes]));
