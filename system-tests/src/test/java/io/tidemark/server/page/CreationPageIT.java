@@ -122,7 +122,11 @@ final class CreationPageIT extends PageWithLogins {
     }
 
     @ParameterizedTest
-    @CsvSource({"30, needs a whole number with a unit", "1.5d, needs a whole number with a unit", "6M, can mean months or minutes"})
+    @CsvSource({
+        "30, needs a whole number with a unit",
+        "1.5d, needs a whole number with a unit",
+        "6M, can mean months or minutes"
+    })
     @Nightly
     void unclearTimeIsRefusedWithTheUnits(String typed, String reason) {
         open(ADMIN, "topics/" + topic + "?tab=settings");
@@ -148,11 +152,15 @@ final class CreationPageIT extends PageWithLogins {
 
         assertThat(user.texts("dialog .check")).isEmpty();
         user.looksAt("used-queue");
-        admin.send("POST", "groups/" + group + "/configs:alter", "{'data':[{'name':'tidemark.retry.backoff.ms','value':'0'}]}");
+        admin.send(
+                "POST",
+                "groups/" + group + "/configs:alter",
+                "{'data':[{'name':'tidemark.retry.backoff.ms','value':'0'}]}");
         user.click("Create");
         assertThat(user.sees("dialog", "other settings")).contains("no wait");
         user.confirm("Create");
-        assertThat(admin.json("GET", path, "").path("retry_backoff_ms").asInt(-1)).isZero();
+        assertThat(admin.json("GET", path, "").path("retry_backoff_ms").asInt(-1))
+                .isZero();
     }
 
     @Test
@@ -170,7 +178,10 @@ final class CreationPageIT extends PageWithLogins {
     @Test
     @Nightly
     void readerIsOfferedNoForm() {
-        admin.json("POST", "topics/" + topic + "/records", "{'value':{'type':'JSONSCHEMA','subject':'shared','schema':'{}','data':1}}");
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{'value':{'type':'JSONSCHEMA','subject':'shared','schema':'{}','data':1}}");
         String reader = userWho(ResourceType.TOPIC, topic, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS);
 
         for (String view : List.of("", "groups", "subscriptions", "queues", "schemas", "schemas/shared", "tables")) {

@@ -181,7 +181,8 @@ class FindPageIT extends PageWithLogins {
     @Test
     void searchedFieldsAreTheFirstColumns() throws IOException {
         open(ADMIN, "topics/shop?order=time");
-        assertThat(user.texts(".records th")).endsWith("Key", "Plain value", "city", "sum", "paid", "user.id", "value.key");
+        assertThat(user.texts(".records th"))
+                .endsWith("Key", "Plain value", "city", "sum", "paid", "user.id", "value.key");
         assertThat(user.texts(".records .value")).containsExactly("city=Oslo");
         user.looksAt("columns");
 

@@ -180,7 +180,8 @@ class GroupsPageIT extends PageWithLogins {
         String path = "topics/" + topic;
         admin.json("PUT", path + "/subscriptions/mailer", "{'function':'http://127.0.0.1:1/mail'}");
         Map<String, Object> settings = secure.clientSettings(ADMIN);
-        settings.putAll(Map.of("group.id", "without-commit", "enable.auto.commit", false, "auto.offset.reset", "earliest"));
+        settings.putAll(
+                Map.of("group.id", "without-commit", "enable.auto.commit", false, "auto.offset.reset", "earliest"));
         try (KafkaConsumer<String, String> member =
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             member.subscribe(List.of(topic));
@@ -190,14 +191,19 @@ class GroupsPageIT extends PageWithLogins {
             open(ADMIN, path + "?tab=settings");
             user.click("Delete topic");
             assertThat(user.sees("dialog", "1,000 records"))
-                    .contains("subscription mailer, which calls http://127.0.0.1:1/mail", "group " + group, "without-commit, which has 1 running consumer", "These stay: the dead letters in " + topic + ".mailer.dead");
+                    .contains(
+                            "subscription mailer, which calls http://127.0.0.1:1/mail",
+                            "group " + group,
+                            "without-commit, which has 1 running consumer",
+                            "These stay: the dead letters in " + topic + ".mailer.dead");
             admin.json("PUT", path + "/queues/packers", "{}");
             admin.json("PUT", path + "/queues/packers/function", "{'function':'http://127.0.0.1:1/pack'}");
             user.fill("Type its name", topic);
 
             user.click("Delete");
 
-            assertThat(user.sees("dialog", "have changed")).contains("queue packers, which calls http://127.0.0.1:1/pack", "dlq.packers");
+            assertThat(user.sees("dialog", "have changed"))
+                    .contains("queue packers, which calls http://127.0.0.1:1/pack", "dlq.packers");
             assertThat(admin.get(path).statusCode()).isEqualTo(200);
             user.looksAt("delete-topic");
             user.confirm("Delete");

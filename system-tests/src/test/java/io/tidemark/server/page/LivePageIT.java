@@ -41,7 +41,10 @@ class LivePageIT extends PageWithLogins {
         user.sees(STATUS, "The connection is lost");
         write(topic, "first tea");
         write(topic, "coffee");
-        admin.json("POST", "topics/" + topic + "/records", "{'timestamp':'2020-01-01T00:00:00Z','value':{'type':'STRING','data':'late tea'}}");
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{'timestamp':'2020-01-01T00:00:00Z','value':{'type':'STRING','data':'late tea'}}");
 
         browser.run("outage = undefined");
 
@@ -78,7 +81,9 @@ class LivePageIT extends PageWithLogins {
                 .mapToObj("{'id':'%d','value':{'type':'STRING','data':'tea'}}"::formatted)
                 .collect(Collectors.joining(",", "{'entries':[", "]}"));
         for (int i = 0; i < 4; i++) {
-            assertThat(admin.send("POST", "topics/" + topic + "/records:batch", entries).statusCode()).isBetween(200, 207);
+            assertThat(admin.send("POST", "topics/" + topic + "/records:batch", entries)
+                            .statusCode())
+                    .isBetween(200, 207);
         }
 
         assertThat(user.sees(STATUS, "1,600 new records")).contains("dropped the first 1,100");
@@ -102,6 +107,7 @@ class LivePageIT extends PageWithLogins {
 
         browser.run("outage = undefined");
 
-        assertThat(user.sees(STATUS, "The live view has ended")).contains(isCreatedAgain ? "deleted and created again" : "The topic is gone.");
+        assertThat(user.sees(STATUS, "The live view has ended"))
+                .contains(isCreatedAgain ? "deleted and created again" : "The topic is gone.");
     }
 }

@@ -102,7 +102,8 @@ class PageWithoutServerIT extends PageWithLogins {
     void writeWhoseAnswerTheGatewayLosesIsStoredOnce() throws IOException {
         run("topics", "create", "once", "--partitions=6");
         AtomicBoolean losesAnswer = new AtomicBoolean();
-        try (UnreliableProxy api = new UnreliableProxy(gateway.url(), request -> losesAnswer.get() ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
+        try (UnreliableProxy api =
+                new UnreliableProxy(gateway.url(), request -> losesAnswer.get() ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
             openThrough(api, "#/topics/once?tab=write");
             user.fill("Value", "tea");
             losesAnswer.set(true);

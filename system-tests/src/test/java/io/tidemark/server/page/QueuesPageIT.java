@@ -192,7 +192,8 @@ class QueuesPageIT extends PageWithLogins {
         user.confirm("Reset");
 
         user.sees("#done", "had passed that end meanwhile");
-        assertThat(admin.json("POST", path + "/deliveries:receive", "{}").path("data")).isEmpty();
+        assertThat(admin.json("POST", path + "/deliveries:receive", "{}").path("data"))
+                .isEmpty();
     }
 
     private void receiveAnd(String type, long offset) {

@@ -127,7 +127,10 @@ class SubscriptionsPageIT extends PageWithLogins {
         awaitSum("dead_letters", 1);
         function.stop(0);
         admin.json("POST", path + ":redrive", "{}");
-        ConditionWaiter.until(() -> admin.get("topics/" + topic + ".mailer.dead/subscriptions/redrive").body(), redrive -> redrive.contains("cannot connect"));
+        ConditionWaiter.until(
+                () -> admin.get("topics/" + topic + ".mailer.dead/subscriptions/redrive")
+                        .body(),
+                redrive -> redrive.contains("cannot connect"));
 
         open(ADMIN, view);
 
@@ -166,7 +169,8 @@ class SubscriptionsPageIT extends PageWithLogins {
             user.click("Reset");
         }
 
-        assertThat(user.sees("#done", "mailer")).contains(isLate ? "reads none again" : "had passed that end meanwhile");
+        assertThat(user.sees("#done", "mailer"))
+                .contains(isLate ? "reads none again" : "had passed that end meanwhile");
         assertThat(admin.json("GET", path, "").findValuesAsText("next_offset")).containsExactly("5", "0");
     }
 

@@ -280,7 +280,8 @@ class ViewPageIT extends PageWithLogins {
         browser.click(".records .time");
 
         user.sees(".opened", text);
-        assertThat(browser.run("document.querySelectorAll('.records th')[document.querySelector('.value').cellIndex].textContent")
+        assertThat(browser.run(
+                                "document.querySelectorAll('.records th')[document.querySelector('.value').cellIndex].textContent")
                         .asText())
                 .isEqualTo("Plain value");
         assertThat(user.texts(".records tr:first-child .cell")).containsExactly("", "");
@@ -313,11 +314,14 @@ class ViewPageIT extends PageWithLogins {
     }
 
     private void writeMinutes(int from, int to) {
-        String entry = "{'id':'%d','partition_id':%d,'timestamp':'%s','value':{'type':'JSON','data':{'n':%1$d,'item':'%s'}}}";
+        String entry =
+                "{'id':'%d','partition_id':%d,'timestamp':'%s','value':{'type':'JSON','data':{'n':%1$d,'item':'%s'}}}";
         String entries = IntStream.range(from, to)
                 .mapToObj(n -> entry.formatted(n, n % 3, DAY.plusSeconds(60L * n), n % 2 == 0 ? "tea" : "rice"))
                 .collect(Collectors.joining(",", "{'entries':[", "]}"));
-        assertThat(admin.send("POST", "topics/" + topic + "/records:batch", entries).statusCode()).isBetween(200, 207);
+        assertThat(admin.send("POST", "topics/" + topic + "/records:batch", entries)
+                        .statusCode())
+                .isBetween(200, 207);
     }
 
     /** Waits until the time line and the table both have this count. */
@@ -331,7 +335,9 @@ class ViewPageIT extends PageWithLogins {
     private List<String> exported() throws IOException {
         browser.saveDownloadsIn(downloads);
         user.click("Export JSON Lines");
-        Path file = ConditionWaiter.until(() -> downloads.resolve(topic + ".jsonl"), saved -> saved.toFile().length() > 0);
+        Path file = ConditionWaiter.until(
+                () -> downloads.resolve(topic + ".jsonl"),
+                saved -> saved.toFile().length() > 0);
         return Files.readAllLines(file).stream()
                 .map(StrictJsonMapper::read)
                 .map(record -> record.path("partition_id") + ", " + record.path("offset"))

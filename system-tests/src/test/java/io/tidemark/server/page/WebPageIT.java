@@ -165,7 +165,8 @@ class WebPageIT {
                 .map(line -> Instant.parse(line.replaceFirst("^\\D*(\\S+) (\\S{8}).*", "$1T$2Z")))
                 .toList();
         open("/#/topics/installs");
-        long start = browser.run("Number(document.querySelector('.bars button').dataset.from)").longValue();
+        long start = browser.run("Number(document.querySelector('.bars button').dataset.from)")
+                .longValue();
         List<String> bars = barCounts();
         ZonedDateTime first = Instant.ofEpochMilli(start).atZone(ZoneOffset.UTC);
         // The sample begins in June, and the time line ends today.
@@ -431,7 +432,9 @@ class WebPageIT {
         assertThat(browser.text(".records tbody")).contains("coffee").doesNotContain("aborted");
         export("jsonl", downloads);
         assertThat(browser.text(".export")).contains("holds back 1 offset of partition 0", "may yet be aborted");
-        assertThat(downloaded(downloads, "undone-incomplete.jsonl")).content(StandardCharsets.UTF_8).doesNotContain("coffee");
+        assertThat(downloaded(downloads, "undone-incomplete.jsonl"))
+                .content(StandardCharsets.UTF_8)
+                .doesNotContain("coffee");
         send("POST", "/transactions/undo:end", "{..." + producer + ", committed: false}");
         String partition =
                 request("GET", "/topics/undone/partitions/0", "undefined") + ".then(answer => answer.json())";
@@ -762,7 +765,8 @@ class WebPageIT {
         user.click("Create table");
         awaitText(".iceberg dl", "Active");
 
-        assertThat(CommandResult.of("tables", "wait", topic, "--timeout", "120", "--url", url.toString()).out())
+        assertThat(CommandResult.of("tables", "wait", topic, "--timeout", "120", "--url", url.toString())
+                        .out())
                 .contains("Rows with a value that does not fit: 1.");
 
         user.click("Refresh");
@@ -787,7 +791,8 @@ class WebPageIT {
 
         open("/#/topics/written");
 
-        assertThat(new PageUser(browser).texts(".records .cell:not(:empty)")).containsExactly("9007199254740993", "12.50");
+        assertThat(new PageUser(browser).texts(".records .cell:not(:empty)"))
+                .containsExactly("9007199254740993", "12.50");
         assertThat(browser.text(".records .binary"))
                 .isEqualToIgnoringWhitespace(
                         HexFormat.of().formatHex(Base64.getDecoder().decode(broken)));
