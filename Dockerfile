@@ -1,15 +1,14 @@
 # Container image of the server.
 #
 #   docker build -t tidemark .
-#   docker run -p 8080:8080 -p 9092:9092 -v tidemark:/data tidemark
+#   docker run -p 127.0.0.1:8080:8080 -p 127.0.0.1:9092:9092 -v tidemark:/data tidemark \
+#       local --host 0.0.0.0 --data /data --no-logins
 #
-# Without a certificate, everybody who can reach the ports can read and write all data; see docs/security.md.
-# The server tells Kafka clients to connect to 127.0.0.1:9092, so they must run on the machine that publishes the port. For
-# clients on other machines or in other containers, add --advertise. The address must also work inside this container: the
-# web page reads consumer groups there.
+# That server is for clients on this machine. For other machines, turn on logins as in docs/security.md, and add
+# --advertise. That address must also work inside this container: the web page reads consumer groups there.
 #
-#   docker run -p 8080:8080 -p 9092:9092 -v tidemark:/data tidemark \
-#       local --host 0.0.0.0 --data /data --advertise HOST:9092
+#   docker run -p 8080:8080 -p 9092:9092 -v tidemark:/data -v "$PWD/tls:/tls:ro" -e TIDEMARK_ADMIN_PASSWORD tidemark \
+#       local --host 0.0.0.0 --data /data --advertise HOST:9092 --tls-cert /tls/server.pem --tls-key /tls/server.key
 
 FROM eclipse-temurin:25-jdk AS build
 WORKDIR /source
@@ -20,7 +19,7 @@ RUN ./mvnw -B package -DskipTests -pl cli -am \
 
 FROM eclipse-temurin:25-jre
 COPY --from=build /tidemark /opt/tidemark
-RUN useradd --system tidemark && install -d -o tidemark /data
+RUN useradd --system tidemark && install -d -m 700 -o tidemark /data
 USER tidemark
 VOLUME /data
 EXPOSE 8080 9092

@@ -5,12 +5,10 @@ locals {
   api_functions = toset([for route in local.routes : route.function])
   stage         = "$default"
 
-  # These always require a scope: the registry's routes can delete subjects, and a worker can finish records for good.
-  given_scopes = var.jwt == null ? {} : var.jwt.scopes
-  own_scopes   = { for key in ["schemas", "queues"] : key => compact(lookup(local.given_scopes, key, [])) }
-  scopes = merge(local.given_scopes, {
-    for key, own in local.own_scopes : key => length(own) > 0 ? own : lookup(local.given_scopes, "admin", null)
-  })
+  # Each function requires a scope. variables.tf lets only schemas and queues have none of their own.
+  scopes = var.jwt == null ? {} : {
+    for key in local.api_functions : key => coalescelist(compact(lookup(var.jwt.scopes, key, [])), compact(var.jwt.scopes.admin))
+  }
 
   # Each byte of these fields costs money. LogCostTest counts them.
   short_access_log = {
@@ -62,7 +60,7 @@ resource "aws_apigatewayv2_route" "this" {
   target               = "integrations/${aws_apigatewayv2_integration.function[each.value.function].id}"
   authorization_type   = var.authorization
   authorizer_id        = one(aws_apigatewayv2_authorizer.jwt[*].id)
-  authorization_scopes = var.authorization == "JWT" ? lookup(local.scopes, each.value.function, null) : null
+  authorization_scopes = lookup(local.scopes, each.value.function, null)
 }
 
 resource "aws_apigatewayv2_authorizer" "jwt" {

@@ -435,7 +435,7 @@ variable "authorization" {
 }
 
 variable "jwt" {
-  description = "For authorization JWT: the issuer, the audiences, and the scopes that each function requires. admin and transactions must require a scope. Without scopes of their own, schemas and queues require those of admin."
+  description = "For authorization JWT: the issuer, the audiences, and the scopes that each function requires. produce, lookup, fetch, transactions and admin must each require a scope. Without scopes of their own, schemas and queues require those of admin."
   type = object({
     issuer   = string
     audience = list(string)
@@ -465,9 +465,9 @@ variable "jwt" {
   # API Gateway accepts a token if it has one of the scopes.
   validation {
     condition = var.jwt == null ? true : alltrue([
-      for key in ["admin", "transactions"] : length(compact(lookup(var.jwt.scopes, key, []))) > 0
+      for key in ["produce", "lookup", "fetch", "transactions", "admin"] : length(compact(lookup(var.jwt.scopes, key, []))) > 0
     ])
-    error_message = "jwt.scopes has no scope for admin or for transactions. Without one, every token of the issuer can delete topics and fence producers. Give both, such as scopes = { admin = [\"tidemark/admin\"], transactions = [\"tidemark/write\"] }."
+    error_message = "jwt.scopes needs a scope for each of produce, lookup, fetch, transactions and admin. Without one, every token of the issuer could call that function, for all topics. An example: scopes = { produce = [\"tidemark/write\"], transactions = [\"tidemark/write\"], lookup = [\"tidemark/read\"], fetch = [\"tidemark/read\"], admin = [\"tidemark/admin\"] }."
   }
 }
 

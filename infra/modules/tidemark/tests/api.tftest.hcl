@@ -71,15 +71,16 @@ run "jwt_routes_require_tokens" {
     jwt = {
       issuer   = "https://login.example.org"
       audience = ["tidemark"]
-      scopes   = { produce = ["log/write"], transactions = ["log/write"], admin = ["log/admin"] }
+      scopes   = { lookup = ["log/read"], fetch = ["log/read"], produce = ["log/write"], transactions = ["log/write"], admin = ["log/admin"] }
     }
   }
 
   assert {
     condition = alltrue([
       for r in aws_apigatewayv2_route.this : r.authorization_type == "JWT" && r.authorizer_id == "authorizer1"
+      && length(r.authorization_scopes) == 1
     ])
-    error_message = "Every route must require a token."
+    error_message = "Every route must require a token with a scope."
   }
 
   assert {
@@ -115,7 +116,10 @@ run "registry_and_queues_can_have_their_own_scopes" {
     jwt = {
       issuer   = "https://login.example.org"
       audience = ["tidemark"]
-      scopes   = { schemas = ["log/schemas"], queues = ["log/work"], transactions = ["log/write"], admin = ["log/admin"] }
+      scopes = {
+        schemas = ["log/schemas"], queues = ["log/work"], transactions = ["log/write"], admin = ["log/admin"]
+        produce = ["log/write"], lookup = ["log/read"], fetch = ["log/read"]
+      }
     }
   }
 

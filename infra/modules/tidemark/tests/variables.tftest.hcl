@@ -144,7 +144,7 @@ run "accepts_fifty_audiences" {
     jwt = {
       issuer   = "https://login.example.org"
       audience = [for i in range(50) : "audience-${i}"]
-      scopes   = { admin = ["a"], transactions = [for i in range(10) : "scope-${i}"] }
+      scopes   = { produce = ["p"], lookup = ["l"], fetch = ["f"], admin = ["a"], transactions = [for i in range(10) : "scope-${i}"] }
     }
   }
 }
@@ -291,7 +291,7 @@ run "rejects_too_many_scopes" {
     jwt = {
       issuer   = "https://login.example.org"
       audience = ["tidemark"]
-      scopes   = { admin = ["a"], transactions = [for i in range(11) : "scope-${i}"] }
+      scopes   = { produce = ["p"], lookup = ["l"], fetch = ["f"], admin = ["a"], transactions = [for i in range(11) : "scope-${i}"] }
     }
   }
 
@@ -312,7 +312,7 @@ run "rejects_issuer_without_jwt_authorization" {
   command = plan
 
   variables {
-    jwt = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { admin = ["a"], transactions = ["t"] } }
+    jwt = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { produce = ["p"], lookup = ["l"], fetch = ["f"], admin = ["a"], transactions = ["t"] } }
   }
 
   expect_failures = [var.authorization]
@@ -323,7 +323,7 @@ run "rejects_jwt_without_audience" {
 
   variables {
     authorization = "JWT"
-    jwt           = { issuer = "https://login.example.org", audience = [], scopes = { admin = ["a"], transactions = ["t"] } }
+    jwt           = { issuer = "https://login.example.org", audience = [], scopes = { produce = ["p"], lookup = ["l"], fetch = ["f"], admin = ["a"], transactions = ["t"] } }
   }
 
   expect_failures = [var.jwt]
@@ -334,7 +334,7 @@ run "refuses_tokens_with_no_scope_for_admin" {
 
   variables {
     authorization = "JWT"
-    jwt           = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { transactions = ["t"] } }
+    jwt           = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { produce = ["p"], lookup = ["l"], fetch = ["f"], transactions = ["t"] } }
   }
 
   expect_failures = [var.jwt]
@@ -345,7 +345,18 @@ run "refuses_tokens_with_no_scope_for_transactions" {
 
   variables {
     authorization = "JWT"
-    jwt           = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { admin = ["a"], produce = ["p"] } }
+    jwt           = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { produce = ["p"], lookup = ["l"], fetch = ["f"], admin = ["a"] } }
+  }
+
+  expect_failures = [var.jwt]
+}
+
+run "refuses_tokens_with_no_scope_for_fetch" {
+  command = plan
+
+  variables {
+    authorization = "JWT"
+    jwt           = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { produce = ["p"], lookup = ["l"], admin = ["a"], transactions = ["t"] } }
   }
 
   expect_failures = [var.jwt]
@@ -356,7 +367,7 @@ run "refuses_tokens_with_an_empty_scope_for_admin" {
 
   variables {
     authorization = "JWT"
-    jwt           = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { admin = [""], transactions = ["t"] } }
+    jwt           = { issuer = "https://login.example.org", audience = ["tidemark"], scopes = { produce = ["p"], lookup = ["l"], fetch = ["f"], admin = [""], transactions = ["t"] } }
   }
 
   expect_failures = [var.jwt]

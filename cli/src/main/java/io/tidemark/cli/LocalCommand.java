@@ -60,8 +60,8 @@ final class LocalCommand implements Callable<Integer> {
     @Option(
             names = "--host",
             paramLabel = "HOST",
-            description = "address on which both ports listen (default 127.0.0.1); 0.0.0.0 for all. Without"
-                    + " --tls-cert there are no logins: everybody who can reach it can read and write all data")
+            description = "address on which both ports listen (default 127.0.0.1); 0.0.0.0 for all. An address"
+                    + " that other machines can reach needs --tls-cert or --no-logins")
     Optional<String> host = Optional.empty();
 
     @Option(
@@ -155,7 +155,7 @@ final class LocalCommand implements Callable<Integer> {
             converter = Level.class,
             description = "error, warn, info or debug; the log goes to standard error (default warn). All levels but"
                     + " error log who has changed a topic, a user or a group. The levels info and debug also log each"
-                    + " HTTP request")
+                    + " HTTP request, without its query")
     Optional<LogLevel> logLevel = Optional.empty();
 
     @Option(
@@ -186,12 +186,6 @@ final class LocalCommand implements Callable<Integer> {
     }
 
     private int start(ServerOptions options) throws StartupException {
-        if (!options.isForThisMachineOnly() && options.security().isEmpty()) {
-            LoggerFactory.getLogger(LocalServer.class)
-                    .warn(
-                            "there are no logins: everybody who can reach {} can read and write all data",
-                            options.access().host());
-        }
         LocalServer server = LocalServer.start(rack.applyTo(options, System.getenv()));
         Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
         server.onBroken(LocalCommand::exitBroken);

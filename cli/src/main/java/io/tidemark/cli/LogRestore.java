@@ -147,9 +147,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     private void printNextSteps(Instant deadline) {
         String owner = live.tableInUse();
         text.say("next", "The deployment still uses " + owner + ". Finish these steps before " + deadline + ".");
-        text.say(
-                "",
-                "1. Look at the restored log, on the web page of this server. Write nothing there, and stop it afterwards.");
+        text.say("", "1. Look at the restored log, on the web page of this server. Stop it afterwards.");
         text.command(
                 text.tidemark("local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "0"));
         text.say("", "2. Stop all producers, and all servers that use " + owner + ".");

@@ -60,7 +60,10 @@ final class TlsOptions {
             description = "the claim of a token that names its user, jwt:VALUE (default: sub)")
     Optional<String> userClaim = Optional.empty();
 
-    @Option(names = "--no-logins", description = "serve other machines without TLS and logins although there are users")
+    @Option(
+            names = "--no-logins",
+            description = "serve other machines without TLS and logins: everybody who can reach the ports can read and"
+                    + " delete all records")
     boolean noLogins;
 
     /** @throws ParameterException if the options do not fit together */
@@ -73,7 +76,7 @@ final class TlsOptions {
             if (tokens.isPresent()) {
                 throw wrong("--oidc-issuer also needs --tls-cert and --tls-key, because logins need TLS");
             }
-            return options.withIgnoresUsers(noLogins);
+            return options.withOpenToAll(noLogins);
         }
         if (noLogins) {
             throw wrong("--no-logins cannot be combined with --tls-cert: TLS always comes with logins");

@@ -18,7 +18,6 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.repair.TableRestore;
 import io.tidemark.server.LocalServer;
-import io.tidemark.server.LoggedLines;
 import io.tidemark.server.ServerOptions;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
@@ -45,6 +44,9 @@ import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -431,17 +433,24 @@ class RestoreCommandIT {
     }
 
     @Test
-    void serverWarnsAtItsStartIfAnotherTableHasTheBucket() throws StartupException {
+    void serverOnlyReadsIfAnotherTableHasTheBucket() throws Exception {
         writeToBothPartitions();
         String restored = copyTable("restored", TIME);
-        assertThat(linesOfAStart()).isEmpty();
 
-        run("adopt-bucket", restored);
-
-        assertThat(linesOfAStart())
-                .singleElement()
-                .asString()
-                .contains("belongs to the table " + restored, "do not reach");
+        try (LocalServer owner = serverOn(live.table());
+                LocalServer other = serverOn(restored)) {
+            assertThat(post(owner, "/orders/values", "1").statusCode()).isEqualTo(200);
+            assertThat(post(other, "/orders/records:read", "{\"limit\":1}").body())
+                    .contains("\"offset\":0");
+            assertThat(List.of(
+                            post(other, "/orders/values", "1"),
+                            post(other, "/orders/values", "\"" + "large".repeat(2_000) + "\""),
+                            post(other, "", "{\"topic_name\":\"new\"}")))
+                    .allSatisfy(refused -> {
+                        assertThat(refused.statusCode()).isEqualTo(503);
+                        assertThat(refused.body()).contains("only reads", "belongs to the table " + live.table());
+                    });
+        }
     }
 
     @Test
@@ -456,20 +465,21 @@ class RestoreCommandIT {
         assertThat(adopted.err()).contains("a server has used the table " + live.table());
     }
 
-    private List<String> linesOfAStart() throws StartupException {
-        StorageBackend location =
-                new StorageBackend.Endpoint(live.endpoint().orElseThrow(), live.table(), live.bucket(), live.region());
-        try (LoggedLines lines = new LoggedLines(LocalServer.class.getName())) {
-            LocalServer.start(ServerOptions.DEFAULT
-                            .withLocation(location)
-                            .withPort(0)
-                            .withKafkaPort(0)
-                            .withMaintenanceInterval(Optional.empty()))
-                    .close();
-            return lines.take().stream()
-                    .filter(line -> line.contains(live.table()))
-                    .toList();
-        }
+    private LocalServer serverOn(String table) throws StartupException {
+        return LocalServer.start(ServerOptions.DEFAULT
+                .withLocation(
+                        new StorageBackend.Endpoint(live.endpoint().orElseThrow(), table, live.bucket(), live.region()))
+                .withPort(0)
+                .withKafkaPort(0)
+                .withMaintenanceInterval(Optional.empty()));
+    }
+
+    private static HttpResponse<String> post(LocalServer server, String path, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(server.url() + "/v3/clusters/local/topics" + path))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     @Test

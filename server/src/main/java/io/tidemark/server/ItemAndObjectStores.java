@@ -16,10 +16,7 @@ import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.store.embedded.EmbeddedStore;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -77,19 +74,9 @@ public record ItemAndObjectStores(
         return open(location, environment, ItemAndObjectStores::upgrade);
     }
 
-    /** Opens the target of a copy. A new directory is only for its owner, because it gets the users. Throws like {@link #open}. */
+    /** Opens the target of a copy. Throws like {@link #open}. */
     public static ItemAndObjectStores openForCopy(StorageBackend location, RuntimeEnvironment environment)
             throws StartupException {
-        if (location instanceof StorageBackend.Directory directory && !Files.isDirectory(directory.path())) {
-            Path path = directory.path().toAbsolutePath().normalize();
-            try {
-                Files.createDirectories(path.resolve("..").normalize());
-                Files.createDirectory(
-                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            } catch (IOException e) {
-                throw new StartupException("cannot create the directory " + directory.path() + ": " + e, e);
-            }
-        }
         return open(location, environment, EmbeddedStore::open);
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.search.EventFilter;
 import io.tidemark.cost.SharedUsage;
+import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.Security;
@@ -97,23 +98,28 @@ public final class LocalServer implements AutoCloseable {
             throws StartupException {
         ServerEnvironment system = SystemEnvironment.create();
         ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system.storage());
-        warnOfOtherOwner(stores);
-        return listen(decorate.apply(stores), system, options);
+        return listen(decorate.apply(readOnlyUnlessOwner(stores)), system, options);
     }
 
-    /** It is no refusal, because users look at a restored table with a server before they switch to it. */
-    private static void warnOfOtherOwner(ItemAndObjectStores stores) {
+    /**
+     * If the bucket belongs to another table, a write here would not reach the deployment, whose sweep would delete its
+     * object. The server still starts, because users look at a restored table before they switch to it.
+     */
+    private static ItemAndObjectStores readOnlyUnlessOwner(ItemAndObjectStores stores) throws StartupException {
+        Optional<String> owner;
         try {
-            new BucketOwnership(stores.objects(), stores.items())
-                    .otherOwner()
-                    .ifPresent(owner -> LOG.warn(
-                            "the bucket belongs to {}, so writes to this server do not reach that deployment, and can be lost."
-                                    + " Unless you only want to read the table {}, stop this server, and correct --table",
-                            owner,
-                            stores.items().tableName().orElseThrow()));
-        } catch (RuntimeException e) {
-            LOG.warn("cannot check which table the bucket belongs to: {}", e.getMessage());
+            owner = new BucketOwnership(stores.objects(), stores.items()).otherOwner();
+        } catch (StoreUnavailableException | UnreadableDataException e) {
+            stores.close();
+            throw new StartupException("cannot check which table the bucket belongs to: " + e.getMessage(), e);
         }
+        if (owner.isEmpty()) {
+            return stores;
+        }
+        String reason = "This server only reads, because its bucket belongs to " + owner.get()
+                + ". To write, start it with the right --table, or again after `tidemark adopt-bucket`.";
+        LOG.warn(reason);
+        return ReadOnlyStores.of(stores, reason);
     }
 
     /** Starts a server on open stores, which it treats like those of the options' location. It closes them. */

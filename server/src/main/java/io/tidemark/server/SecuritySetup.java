@@ -23,10 +23,10 @@ final class SecuritySetup {
             if (options.security().isPresent()) {
                 return Optional.of(Security.start(options.security().get(), store, environment));
             }
-            if (!options.isForThisMachineOnly() && !options.ignoresUsers() && store.hasUsers()) {
-                throw new StartupException("this data has users, but without TLS everybody who can reach "
-                        + options.access().host() + " could read and write all of it. Add --tls-cert and --tls-key,"
-                        + " or --no-logins if that is what you want");
+            if (!options.isForThisMachineOnly() && !options.isOpenToAll()) {
+                throw new StartupException("without logins, everybody who can reach "
+                        + options.access().host() + " could read and delete all records. Add --tls-cert and --tls-key,"
+                        + " which turn on logins (see docs/security.md), or --no-logins if that is what you want");
             }
             return Optional.empty();
         } catch (SecurityOptionException e) {

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * @param topicDefaults what a new topic gets on either port if its creator does not choose
  * @param createsTopics false if a topic is never created just because a Kafka client uses its name
  * @param security turns on TLS, logins and ACLs for both ports
- * @param ignoresUsers true if other machines may connect without a login although the store has users
+ * @param isOpenToAll true if other machines may connect without a login
  * @param paysForQueueLag true if the lag of queues is measured even where that costs money
  * @param waitsForMembers false if a new group begins with its first member, and does not wait for more
  */
@@ -52,7 +52,7 @@ public record ServerOptions(
         TopicDefaults topicDefaults,
         boolean createsTopics,
         Optional<SecurityOptions> security,
-        boolean ignoresUsers,
+        boolean isOpenToAll,
         boolean paysForQueueLag,
         boolean waitsForMembers) {
     private static final Duration COMMIT_INTERVAL_ON_AWS = Duration.ofMillis(250);
@@ -214,8 +214,8 @@ public record ServerOptions(
         return with(copy -> copy.security = Optional.of(value));
     }
 
-    public ServerOptions withIgnoresUsers(boolean value) {
-        return with(copy -> copy.ignoresUsers = value);
+    public ServerOptions withOpenToAll(boolean value) {
+        return with(copy -> copy.isOpenToAll = value);
     }
 
     public ServerOptions withPaysForQueueLag(boolean value) {
@@ -245,7 +245,7 @@ public record ServerOptions(
                 copy.topicDefaults,
                 copy.createsTopics,
                 copy.security,
-                copy.ignoresUsers,
+                copy.isOpenToAll,
                 copy.paysForQueueLag,
                 copy.waitsForMembers);
     }
@@ -267,7 +267,7 @@ public record ServerOptions(
         TopicDefaults topicDefaults = topicDefaults();
         boolean createsTopics = createsTopics();
         Optional<SecurityOptions> security = security();
-        boolean ignoresUsers = ignoresUsers();
+        boolean isOpenToAll = isOpenToAll();
         boolean paysForQueueLag = paysForQueueLag();
         boolean waitsForMembers = waitsForMembers();
     }

@@ -22,25 +22,33 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SecuritySetupTest {
-    private static final ServerOptions FOR_ALL =
-            ServerOptions.DEFAULT.withAccess(new HttpAccessSettings("0.0.0.0", Set.of(), Set.of()));
-
     @TempDir
     Path directory;
 
     private final AccessStore store = new AccessStore(new TestEnvironment(1).items());
 
     @Test
-    void dataWithUsersIsNotOfferedToOtherMachinesWithoutLoginsByAccident() throws StartupException {
-        assertThat(start(FOR_ALL, store)).isEmpty();
-
+    void loopbackNeedsNoLoginsAlsoIfTheDataHasUsers() throws StartupException {
         store.putUser("app", Scram.credentialOf("secret"));
 
-        assertThatThrownBy(() -> start(FOR_ALL, store)).hasMessageContainingAll("--tls-cert", "--no-logins");
-        assertThat(start(FOR_ALL.withIgnoresUsers(true), store)).isEmpty();
-        assertThat(start(ServerOptions.DEFAULT, store)).isEmpty();
+        assertThat(start(on("127.0.0.1"), store)).isEmpty();
+        assertThat(start(on("localhost"), store)).isEmpty();
+        assertThat(start(on("::1"), store)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0", "0", "::", "10.0.0.5"})
+    void otherAddressNeedsLoginsOrTheOptionAgainstThem(String host) throws StartupException {
+        assertThatThrownBy(() -> start(on(host), store)).hasMessageContainingAll(host, "--tls-cert", "--no-logins");
+        assertThat(start(on(host).withOpenToAll(true), store)).isEmpty();
+    }
+
+    private static ServerOptions on(String host) {
+        return ServerOptions.DEFAULT.withAccess(new HttpAccessSettings(host, Set.of(), Set.of()));
     }
 
     @Test

@@ -65,7 +65,7 @@ final class BatchObjectWriter {
             return notStored("Send them again.");
         } catch (StoreUnavailableException e) {
             LOG.warn("batches could not be stored, object={} reason={}", object, e.toString());
-            return notStored(e.kind().advice());
+            return notStored(e.advice());
         }
     }
 

@@ -90,7 +90,7 @@ public final class TransactionCoordinator {
             return ResultOrError.of(new ProducerEpoch(producerIds.take(), (short) 0));
         } catch (StoreUnavailableException e) {
             return ResultOrError.failure(
-                    KafkaError.COORDINATOR_NOT_AVAILABLE, e.kind().advice());
+                    KafkaError.COORDINATOR_NOT_AVAILABLE, e.advice());
         }
     }
 

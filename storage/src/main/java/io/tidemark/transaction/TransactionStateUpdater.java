@@ -71,7 +71,7 @@ final class TransactionStateUpdater {
         } catch (StoreUnavailableException e) {
             LOG.warn("cannot read or change a transactional id, transactionalId={} reason={}", id, e.toString());
             return ResultOrError.failure(
-                    KafkaError.COORDINATOR_NOT_AVAILABLE, e.kind().advice());
+                    KafkaError.COORDINATOR_NOT_AVAILABLE, e.advice());
         }
     }
 

@@ -257,7 +257,7 @@ class LocalServerIT {
 
             assertThat(server.errors().lines().filter(line -> line.contains("/v3/clusters")))
                     .singleElement(as(InstanceOfAssertFactories.STRING))
-                    .contains("GET /v3/clusters?a=b status=400 bytes=")
+                    .contains("GET /v3/clusters status=400 bytes=")
                     .contains(" ms=", " client=127.0.0.1:");
         }
     }
@@ -276,7 +276,7 @@ class LocalServerIT {
             JsonNode line = json.readTree(server.errors());
             assertThat(line.fieldNames()).toIterable().containsExactly("timestamp", "level", "logger", "message");
             assertThat(line.get("level").asText()).isEqualTo("INFO");
-            assertThat(line.get("message").asText()).startsWith("GET /v3/clusters?a=\"b\" status=400");
+            assertThat(line.get("message").asText()).startsWith("GET /v3/clusters status=400");
 
             try (ServerProcess second =
                     ServerProcess.start("--port=" + url.getPort(), "--in-memory", "--log-format=json")) {

@@ -450,8 +450,8 @@ final class HttpExchange {
         LOG.info(
                 "{} {} status={} bytes={} ms={} client={}{}",
                 request.method(),
-                // A client that cannot log in may have put its credentials into the query.
-                isStranger() ? head.path() : request.uri(),
+                // The query can have keys, search texts and credentials.
+                head.path(),
                 reply.status(),
                 sizeBytes,
                 elapsedNanos / 1_000_000,

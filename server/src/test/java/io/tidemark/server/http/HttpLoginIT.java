@@ -68,6 +68,22 @@ class HttpLoginIT {
     }
 
     @Test
+    void logHasNoKeyAndNoSearchText() {
+        admin.send("POST", "topics", "{'topic_name':'private'}");
+
+        String log = logOf(() -> {
+            assertThat(admin.get("topics/private/records?key=customer7&search=diagnosis")
+                            .statusCode())
+                    .isEqualTo(200);
+            admin.send("POST", "topics/private/values?key=customer7", "{'note':'diagnosis'}");
+            admin.send("POST", "topics/private/records:read", "{'key':'customer7','search':'diagnosis'}");
+            admin.get("topics/private/histogram?search=diagnosis&from=customer7");
+        });
+
+        assertThat(log).contains("/topics/private/records status=200").doesNotContain("customer7", "diagnosis");
+    }
+
+    @Test
     void requestWithoutALoginIsAskedForAPassword() {
         for (String path : List.of("/", "/no/such/path", "topics")) {
             HttpResponse<String> answer = stranger.get(path);

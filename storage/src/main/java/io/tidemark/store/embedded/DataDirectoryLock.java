@@ -9,9 +9,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Locks the directory in which a store keeps its data, so that no other store can use it. The operating system releases
@@ -36,6 +38,7 @@ final class DataDirectoryLock implements AutoCloseable {
 
     /**
      * Locks a data directory, so that no other store can use it. Creates the directory if it does not exist.
+     * A new or empty directory gets the mode 700.
      *
      * @throws DataDirectoryException if another store uses the directory, or if the process cannot write to it
      */
@@ -44,7 +47,19 @@ final class DataDirectoryLock implements AutoCloseable {
         if (!Files.isWritable(path)) {
             throw new DataDirectoryException("data directory " + path + " is not writable");
         }
+        keepOthersOutIfNew(path);
         return lock(path, false);
+    }
+
+    /** A directory with files keeps the mode that its operator has chosen. */
+    private static void keepOthersOutIfNew(Path path) {
+        try (Stream<Path> files = Files.list(path)) {
+            if (files.findAny().isEmpty()) {
+                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            }
+        } catch (IOException | UnsupportedOperationException expected) {
+            // The directory is another user's, as a mounted volume can be, or its file system has no modes.
+        }
     }
 
     /**

@@ -22,6 +22,26 @@ final class FileModesTest {
     @TempDir
     Path root;
 
+    @Test
+    void newDirectoryIsOnlyForItsOwner() throws IOException {
+        EmbeddedStore.open(root.resolve("parent/data")).close();
+
+        assertThat(mode("parent/data")).isEqualTo("rwx------");
+    }
+
+    @Test
+    void emptyDirectoryIsOnlyForItsOwnerButOneWithDataKeepsItsMode() throws IOException {
+        Path data = Files.createDirectory(root.resolve("data"));
+        chmod("data", "rwxr-xr-x");
+        EmbeddedStore.open(data).close();
+        assertThat(mode("data")).isEqualTo("rwx------");
+
+        chmod("data", "rwxr-x---");
+        EmbeddedStore.open(data).close();
+
+        assertThat(mode("data")).isEqualTo("rwxr-x---");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"rw-------", "rw-r-----", "rw-rw-rw-"})
     void allFilesHaveTheirModeAfterRewritesAndARestart(String mode) throws IOException {

@@ -287,6 +287,7 @@ class StartScriptIT {
                 kafkaPort,
                 "--host",
                 "0.0.0.0",
+                "--no-logins",
                 "--advertise",
                 "localhost:" + kafkaPort)) {
             RawHttpClient http = new RawHttpClient(server.url());
@@ -301,9 +302,7 @@ class StartScriptIT {
                     .contains("\"version\":\"" + versionInPom() + "\"");
             // On a busy machine, Vert.x also warns of a slow thread.
             assertThat(server.errors().lines().filter(line -> !line.contains("BlockedThreadChecker")))
-                    .singleElement()
-                    .asString()
-                    .contains("there are no logins");
+                    .isEmpty();
         }
     }
 

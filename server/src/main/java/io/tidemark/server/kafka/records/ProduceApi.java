@@ -157,7 +157,7 @@ public final class ProduceApi {
                 }
             }
             return ResultOrError.failure(
-                    KafkaError.KAFKA_STORAGE_ERROR, e.kind().advice());
+                    KafkaError.KAFKA_STORAGE_ERROR, e.advice());
         }
     }
 
