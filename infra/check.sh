@@ -9,7 +9,7 @@ cd "$(dirname "$0")"
 
 case $* in
     '') full=false examples=(complete) ;;
-    --full) full=true examples=(minimal frugal server tables topics complete) ;;
+    --full) full=true examples=(minimal server tables topics complete) ;;
     *) echo "usage: infra/check.sh [--full]" >&2 && exit 2 ;;
 esac
 

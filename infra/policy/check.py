@@ -31,7 +31,7 @@ BOUNDED_PATTERNS = {
 }
 
 # IAM accepts only the resource "*" for these actions, so they need a condition.
-WITHOUT_RESOURCE = {"xray:PutTraceSegments", "xray:PutTelemetryRecords", "ecr:GetAuthorizationToken"}
+WITHOUT_RESOURCE = {"xray:PutTraceSegments", "xray:PutTelemetryRecords", "ecr:GetAuthorizationToken", "lambda:GetAccountSettings"}
 
 # Resources that can have a default policy from AWS. Our own policies are separate resources.
 WITH_DEFAULT_POLICY = {"aws_s3_bucket", "aws_sns_topic", "aws_sqs_queue"}

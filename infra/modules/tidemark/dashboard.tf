@@ -3,7 +3,7 @@ locals {
   own_graphs = [
     for graph in concat([
       { title = "Functions: failed requests, records and partitions", stat = "Sum", metrics = ["Errors"], of = keys(local.function_names) },
-      ], var.metric_lines == "all" ? local.routine_graphs : [], [
+      ], local.metric_lines == "all" ? local.routine_graphs : [], [
       {
         title   = "Maintenance: skipped, failed, left due", stat = "Sum", of = ["maintenance"]
         metrics = ["MaintenanceSkipped", "MaintenanceFailed", "MaintenanceLeftDue"]

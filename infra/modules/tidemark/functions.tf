@@ -35,7 +35,13 @@ locals {
       items       = ["dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query"]
       objects     = { data = ["s3:GetObject"], segments = ["s3:GetObject"] }
       lists       = true
-      extra       = []
+      # For this action, IAM accepts only the resource "*".
+      extra = [for _ in range(local.reads_follow_quota ? 1 : 0) : {
+        Effect    = "Allow"
+        Action    = ["lambda:GetAccountSettings"]
+        Resource  = ["*"]
+        Condition = { StringEquals = { "aws:RequestedRegion" = local.region } }
+      }]
     }
     admin = {
       description = "Manages topics and subscriptions"
@@ -156,9 +162,18 @@ locals {
   # These functions run every minute.
   frequent = ["maintenance", "wake"]
 
-  # By default, frequent functions send no traces: they would cost $0.20 a month for each.
-  traced_functions = var.traced_functions == null ? setsubtract(keys(local.functions), local.frequent) : var.traced_functions
+  traced_functions = var.traced_functions == null ? toset(["admin"]) : var.traced_functions
   traced           = { for key, _ in local.functions : key => var.tracing && contains(local.traced_functions, key) }
+
+  metric_lines = coalesce(var.metric_lines, var.metrics_namespace == "" ? "all" : "essential")
+
+  # A wide read would use up the read units of a fixed capacity within seconds.
+  reads_follow_quota = var.max_parallel_reads == null && var.table_capacity == null
+  widest_read        = coalesce(var.max_parallel_reads, local.reads_follow_quota ? 250 : 4)
+  fetch_environment = {
+    TIDEMARK_MAX_PARALLEL_READS = tostring(var.fetch_reserved_concurrency < 1 ? local.widest_read : min(local.widest_read, var.fetch_reserved_concurrency))
+    TIDEMARK_READS_FOLLOW_QUOTA = tostring(local.reads_follow_quota)
+  }
 
   environment = merge(
     var.environment,
@@ -183,10 +198,10 @@ locals {
       JAVA_TOOL_OPTIONS = trimspace("-Dsun.net.inetaddr.ttl=0 -XX:+DisableExplicitGC ${lookup(var.environment, "JAVA_TOOL_OPTIONS", "")}")
     } : {},
     { for namespace in compact([var.metrics_namespace]) : "TIDEMARK_METRICS_NAMESPACE" => namespace },
-    var.metric_lines == "all" ? {} : { TIDEMARK_METRIC_LINES = var.metric_lines },
+    local.metric_lines == "all" ? {} : { TIDEMARK_METRIC_LINES = local.metric_lines },
   )
 
-  # Only maintenance gets these, so a change of the capacity publishes no new version of the other functions.
+  # Only maintenance gets these, so a change of the units publishes no new version of the other functions.
   capacity_environment = var.table_capacity == null ? {} : {
     TIDEMARK_TABLE_WRITE_UNITS = tostring(var.table_capacity.write_units)
     TIDEMARK_TABLE_READ_UNITS  = tostring(var.table_capacity.read_units)
@@ -216,7 +231,7 @@ resource "aws_lambda_function" "this" {
     variables = merge(
       local.environment,
       { QUARKUS_LAMBDA_HANDLER = each.key },
-      each.key == "fetch" ? { TIDEMARK_MAX_PARALLEL_READS = tostring(var.max_parallel_reads) } : {},
+      each.key == "fetch" ? local.fetch_environment : {},
       each.key == "maintenance" ? local.capacity_environment : {},
       each.key == "maintenance" && var.maintenance_helpers > 0 ? { TIDEMARK_MAINTENANCE_HELPERS = tostring(var.maintenance_helpers) } : {},
       each.key == "wake" ? local.wake_environment : {},
@@ -243,6 +258,15 @@ resource "aws_lambda_function" "this" {
 
   # Lambda starts each new version to take a snapshot. Then the function already reads the table and the bucket.
   depends_on = [aws_iam_role_policy.function, aws_dynamodb_table.log, aws_s3_bucket.log]
+
+  # After a failed update, the provider keeps the new package in its state, so the next apply would not send it.
+  # The plan of an update has the old hash, but no version. So the version makes the check wait for the apply.
+  lifecycle {
+    postcondition {
+      condition     = var.package_file == null ? true : self.version == "" || self.code_sha256 == self.source_code_hash
+      error_message = "${self.function_name} has other code than the package, as after a failed update. Run \"aws lambda update-function-code --function-name ${self.function_name} --s3-bucket ${self.s3_bucket} --s3-key ${self.s3_key} --publish\", and apply again."
+    }
+  }
 }
 
 # Callers use this alias. An upgrade or a rollback points it to another version.
@@ -252,6 +276,14 @@ resource "aws_lambda_alias" "live" {
   name             = "live"
   function_name    = aws_lambda_function.this[each.key].function_name
   function_version = aws_lambda_function.this[each.key].version
+
+  # The hash of a package in s3_bucket is unknown, so the functions are compared with each other.
+  lifecycle {
+    precondition {
+      condition     = length(toset([for f in aws_lambda_function.this : f.version == "" ? "" : f.code_sha256])) == 1
+      error_message = "The functions have different code, as after a failed update: ${jsonencode({ for f in aws_lambda_function.this : f.code_sha256 => f.function_name... })}. For each with the old code, run \"aws lambda update-function-code --function-name NAME --s3-bucket ${aws_lambda_function.this[each.key].s3_bucket} --s3-key ${aws_lambda_function.this[each.key].s3_key}${var.s3_object_version == null ? "" : " --s3-object-version ${var.s3_object_version}"} --publish\", and apply again."
+    }
+  }
 }
 
 resource "aws_cloudwatch_log_group" "function" {

@@ -241,7 +241,7 @@ variable "environment" {
     condition = length(setintersection(keys(var.environment), [
       "QUARKUS_LAMBDA_HANDLER", "TIDEMARK_STORE", "TIDEMARK_TABLE", "TIDEMARK_BUCKET", "TIDEMARK_CLUSTER_ID",
       "TIDEMARK_MERGE_MAX_AGE_MINUTES", "TIDEMARK_SWEEP_GRACE_MINUTES", "TIDEMARK_METRICS_NAMESPACE", "TIDEMARK_METRIC_LINES",
-      "TIDEMARK_MAX_PARALLEL_READS",
+      "TIDEMARK_MAX_PARALLEL_READS", "TIDEMARK_READS_FOLLOW_QUOTA",
     ])) == 0
     error_message = "environment must not have variables that the module sets. Use the module's variables cluster_id, merge_max_age_minutes, sweep_grace_minutes, metrics_namespace, metric_lines, max_parallel_reads and table_name."
   }
@@ -271,13 +271,13 @@ variable "environment" {
 }
 
 variable "tracing" {
-  description = "Send traces to X-Ray. With few requests, this doubles the price of a small write."
+  description = "Let the functions in traced_functions send traces to X-Ray."
   type        = bool
   default     = true
 }
 
 variable "traced_functions" {
-  description = "The functions that send traces, such as [\"admin\"]. Without it, all do but maintenance and wake."
+  description = "The functions that send traces. Without it, only admin does. With few requests, traces almost double the price of a small write."
   type        = set(string)
   default     = null
 
@@ -304,13 +304,12 @@ variable "metrics_namespace" {
 }
 
 variable "metric_lines" {
-  description = "Which calls write a line of metrics to the log: all, or essential. With essential, a request that succeeds writes none. Errors are still logged, and all alarms work."
+  description = "Which calls write a line of metrics to the log: all, or essential. With essential, a request that succeeds writes none. Errors are still logged, and all alarms work. Without it, essential applies if there is a metrics_namespace."
   type        = string
-  default     = "all"
-  nullable    = false
+  default     = null
 
   validation {
-    condition     = contains(["all", "essential"], var.metric_lines)
+    condition     = var.metric_lines == null ? true : contains(["all", "essential"], var.metric_lines)
     error_message = "metric_lines must be all or essential."
   }
 
@@ -323,7 +322,7 @@ variable "metric_lines" {
 variable "platform_log_level" {
   description = "Level of the lines that Lambda itself writes: DEBUG, INFO or WARN. INFO has two lines for each call. WARN has only calls that crash or time out. Tidemark's own lines stay."
   type        = string
-  default     = "INFO"
+  default     = "WARN"
   nullable    = false
 
   validation {
@@ -507,13 +506,12 @@ variable "route_throttles" {
 }
 
 variable "max_parallel_reads" {
-  description = "Number of functions that one large read or search may use at the same time. 4 fits a new account, and 250 an account that may run 1,000 functions. A wider search can exceed the request rate of S3."
+  description = "Number of functions that one large read or search may use at the same time. Without it, that is a tenth of the account's unreserved concurrency, from 4 to 250, or 4 with table_capacity. Above 250, a search can exceed the request rate of S3."
   type        = number
-  default     = 4
-  nullable    = false
+  default     = null
 
   validation {
-    condition     = contains(range(1, 1001), var.max_parallel_reads)
+    condition     = var.max_parallel_reads == null ? true : contains(range(1, 1001), var.max_parallel_reads)
     error_message = "max_parallel_reads must be a whole number from 1 to 1000."
   }
 }
@@ -530,7 +528,7 @@ variable "fetch_reserved_concurrency" {
   }
 
   validation {
-    condition     = var.fetch_reserved_concurrency < 1 || var.fetch_reserved_concurrency >= var.max_parallel_reads
+    condition     = var.fetch_reserved_concurrency < 1 || var.fetch_reserved_concurrency >= coalesce(var.max_parallel_reads, 1)
     error_message = "fetch_reserved_concurrency is the limit for all reads together, so it must be at least max_parallel_reads. Raise it, or lower max_parallel_reads."
   }
 }

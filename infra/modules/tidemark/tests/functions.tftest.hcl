@@ -58,10 +58,10 @@ run "one_function_per_handler" {
   assert {
     condition = alltrue([
       for key, f in aws_lambda_function.this :
-      f.tracing_config[0].mode == (key == "maintenance" ? "PassThrough" : "Active")
-      && strcontains(aws_iam_role_policy.function[key].policy, "xray:") == (key != "maintenance")
+      f.tracing_config[0].mode == (key == "admin" ? "Active" : "PassThrough")
+      && strcontains(aws_iam_role_policy.function[key].policy, "xray:") == (key == "admin")
     ])
-    error_message = "Functions must send traces, except for maintenance, whose traces would cost money every minute."
+    error_message = "By default, only admin may send traces."
   }
 
   assert {
@@ -177,15 +177,46 @@ run "maintenance_can_be_stopped_and_limited" {
   }
 }
 
-run "one_read_leaves_most_functions_of_a_new_account_free" {
+run "width_of_a_read_follows_the_quota" {
   command = plan
 
   assert {
     condition = (
-      aws_lambda_function.this["fetch"].environment[0].variables.TIDEMARK_MAX_PARALLEL_READS == "4"
+      aws_lambda_function.this["fetch"].environment[0].variables.TIDEMARK_MAX_PARALLEL_READS == "250"
+      && aws_lambda_function.this["fetch"].environment[0].variables.TIDEMARK_READS_FOLLOW_QUOTA == "true"
       && aws_lambda_function.this["fetch"].reserved_concurrent_executions == -1
+      && [for key, p in aws_iam_role_policy.function : key if strcontains(p.policy, "lambda:GetAccountSettings")] == ["fetch"]
     )
-    error_message = "A new account has ten functions, and can reserve none."
+    error_message = "Only fetch may ask for the quota, and it must reserve nothing, as a new account requires."
+  }
+}
+
+run "reserved_concurrency_limits_the_width" {
+  command = plan
+
+  variables {
+    fetch_reserved_concurrency = 20
+  }
+
+  assert {
+    condition     = local.fetch_environment == { TIDEMARK_MAX_PARALLEL_READS = "20", TIDEMARK_READS_FOLLOW_QUOTA = "true" }
+    error_message = "One read must not be wider than all reads together."
+  }
+}
+
+run "fixed_capacity_keeps_reads_narrow" {
+  command = plan
+
+  variables {
+    table_capacity = { write_units = 80, read_units = 40 }
+  }
+
+  assert {
+    condition = (
+      local.fetch_environment == { TIDEMARK_MAX_PARALLEL_READS = "4", TIDEMARK_READS_FOLLOW_QUOTA = "false" }
+      && !strcontains(aws_iam_role_policy.function["fetch"].policy, "lambda:")
+    )
+    error_message = "With a fixed capacity, a read must use four functions."
   }
 }
 
@@ -201,7 +232,7 @@ run "reads_can_be_widened_and_limited" {
     condition = alltrue([
       for key, f in aws_lambda_function.this :
       lookup(f.environment[0].variables, "TIDEMARK_MAX_PARALLEL_READS", "") == (key == "fetch" ? "1000" : "")
-      && f.reserved_concurrent_executions == (key == "fetch" ? 1000 : -1)
+      && f.reserved_concurrent_executions == (key == "fetch" ? 1000 : -1) && !local.reads_follow_quota
     ])
     error_message = "Only fetch must get the width of a read and the limit."
   }

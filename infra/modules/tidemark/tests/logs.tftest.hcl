@@ -12,15 +12,20 @@ variables {
   queue_lag_alarms     = { billing = { topic = "orders", group = "billing", lag = 1000 } }
 }
 
-run "defaults_log_everything" {
+run "all_logs_can_be_on" {
   command = plan
+
+  variables {
+    platform_log_level = "INFO"
+    metric_lines       = "all"
+  }
 
   assert {
     condition = alltrue([
       for f in aws_lambda_function.this :
       f.logging_config[0].system_log_level == "INFO" && !contains(keys(f.environment[0].variables), "TIDEMARK_METRIC_LINES")
     ])
-    error_message = "By default, each call must have Lambda's lines and a line of metrics."
+    error_message = "Each call must have Lambda's lines and a line of metrics."
   }
 
   assert {
@@ -28,23 +33,21 @@ run "defaults_log_everything" {
       "authorizer_error", "caller", "error", "extended_trace_id", "function_error", "function_ms", "latency_ms", "path",
       "request_id", "response_bytes", "route", "source_ip", "status", "time",
     ]
-    error_message = "By default, the access log must have the fields of earlier releases."
+    error_message = "By default, the access log must have all fields."
   }
 
   assert {
     condition     = strcontains(aws_cloudwatch_dashboard.this[0].dashboard_body, "\"Records\"")
-    error_message = "By default, the dashboard must show the records."
+    error_message = "With all lines, the dashboard must show the records."
   }
 }
 
-run "frugal_settings_keep_errors_and_alarms" {
+run "default_logs_keep_errors_and_alarms" {
   command = plan
 
   variables {
-    traced_functions   = ["admin", "maintenance"]
-    platform_log_level = "WARN"
-    metric_lines       = "essential"
-    access_log         = "short"
+    traced_functions = ["admin", "maintenance"]
+    access_log       = "short"
   }
 
   assert {
@@ -85,6 +88,21 @@ run "frugal_settings_keep_errors_and_alarms" {
       strcontains(aws_cloudwatch_dashboard.this[0].dashboard_body, "\"${metric}\"") == shown
     ])
     error_message = "The dashboard must show only metrics that are sent."
+  }
+}
+
+run "defaults_need_no_traces_and_no_namespace" {
+  command = plan
+
+  variables {
+    tracing           = false
+    metrics_namespace = ""
+    queue_lag_alarms  = {}
+  }
+
+  assert {
+    condition     = !anytrue([for f in aws_lambda_function.this : contains(keys(f.environment[0].variables), "TIDEMARK_METRIC_LINES")])
+    error_message = "Without a namespace, there are no lines of metrics to choose from."
   }
 }
 

@@ -33,6 +33,11 @@ mock_resource "aws_iam_role" {
   defaults = { arn = "arn:aws:iam::111122223333:role/tidemark" }
 }
 
+# The hash of tests/function.zip, which is empty.
+mock_resource "aws_lambda_function" {
+  defaults = { code_sha256 = "47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=" }
+}
+
 mock_resource "aws_lambda_alias" {
   defaults = {
     arn        = "arn:aws:lambda:eu-central-1:111122223333:function:tidemark:live"

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * @param maintenanceMargin maintenance starts no new work if less than this time is left until Lambda's timeout.
  *     If this margin is more than half of the invocation's time, that half is used as the margin.
  * @param delivery which subscriber functions are allowed, and how to invoke them
- * @param maxParallelReads how many splits of one read a caller should send to the functions at once
+ * @param readWidth how many splits of one read a caller should send to the functions at once
  */
 public record HandlerDependencies(
         Tidemark tidemark,
@@ -45,12 +45,9 @@ public record HandlerDependencies(
         InvocationRunner invocations,
         Duration maintenanceMargin,
         SubscriberInvocationConfig delivery,
-        int maxParallelReads) {
+        ReadWidth readWidth) {
     public static final Pattern CLUSTER_ID_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     public static final String CLUSTER_ID_RULE = "1 to 64 letters, digits, '-' or '_'";
-
-    /** A new AWS account runs ten functions at once, and writers need some of them. */
-    public static final int DEFAULT_MAX_PARALLEL_READS = 4;
 
     /** What records grow by when they are encoded with a schema. Defaults can make one far larger than its JSON. */
     static final MemoryBudget ENCODED_RECORDS = new MemoryBudget("encoded_records", HeapShare.ENCODED_RECORDS.bytes());
@@ -90,18 +87,18 @@ public record HandlerDependencies(
                 invocations,
                 maintenanceMargin,
                 SubscriberInvocationConfig.NONE,
-                DEFAULT_MAX_PARALLEL_READS);
+                () -> ReadWidth.OF_A_NEW_ACCOUNT);
     }
 
     /** Returns a copy of these dependencies that uses {@code access} to invoke subscribed functions. */
     public HandlerDependencies with(SubscriberInvocationConfig access) {
         return new HandlerDependencies(
-                tidemark, schemas, clusterId, clock, invocations, maintenanceMargin, access, maxParallelReads);
+                tidemark, schemas, clusterId, clock, invocations, maintenanceMargin, access, readWidth);
     }
 
-    public HandlerDependencies withMaxParallelReads(int reads) {
+    public HandlerDependencies withReadWidth(ReadWidth width) {
         return new HandlerDependencies(
-                tidemark, schemas, clusterId, clock, invocations, maintenanceMargin, delivery, reads);
+                tidemark, schemas, clusterId, clock, invocations, maintenanceMargin, delivery, width);
     }
 
     /**

@@ -38,6 +38,7 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -70,7 +71,7 @@ final class TimeRangeRoutes {
     private final Tidemark tidemark;
     private final SchemaLookup schemas;
     private final boolean isServer;
-    private final int maxParallel;
+    private final ReadWidth width;
 
     /** @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread. */
     TimeRangeRoutes(HandlerDependencies service, boolean isServer) {
@@ -78,7 +79,7 @@ final class TimeRangeRoutes {
         this.tidemark = service.tidemark();
         this.schemas = service.schemas().lookup();
         this.isServer = isServer;
-        this.maxParallel = isServer ? MAX_PARALLEL_ON_A_SERVER : service.maxParallelReads();
+        this.width = isServer ? () -> MAX_PARALLEL_ON_A_SERVER : service.readWidth();
     }
 
     Map<String, RouteHandler> byId() {
@@ -147,6 +148,7 @@ final class TimeRangeRoutes {
                     RangePage found = HttpErrorConverter.valueOf(tidemark.readRange(
                             queries.get(), next, limits.withPageBytes(Math.min(pageBytes, roomBytes)), searched));
                     invocation.add(InvocationMetric.RECORDS, found.records().size());
+                    int maxParallel = offeredWidth(request, found.readBytes());
                     return new RangePoll.Answer(
                             found,
                             page -> isBinary
@@ -190,8 +192,14 @@ final class TimeRangeRoutes {
         return ApiReply.json(200, withSplits(json, plan));
     }
 
+    /** The splits of a read run in hundreds of processes at once. If each of them asked Lambda, it would throttle them. */
+    private int offeredWidth(ApiRequest request, OptionalLong offer) {
+        boolean isSplit = request.header("priority").equals(Optional.of("u=7"));
+        return offer.isEmpty() || isSplit ? width.known() : width.refreshed();
+    }
+
     private ObjectNode withSplits(ObjectNode json, SplitPlan plan) {
-        json.put("max_parallel", maxParallel);
+        json.put("max_parallel", width.refreshed());
         if (!isServer) {
             json.put("max_parallel_setting", "max_parallel_reads");
         }
@@ -261,7 +269,7 @@ final class TimeRangeRoutes {
                             ? tidemark.ranges().plan(query, unit.get(), zone(parameters), pageToken, splits.get())
                             : tidemark.ranges().plan(query, (int) buckets, pageToken, splits.get()));
             return ApiReply.json(
-                    200, withSplits(json(plan.counted().orElseThrow()).put("exact", false), plan));
+                    200, withSplits(json(request, plan.counted().orElseThrow()).put("exact", false), plan));
         }
         if (parameters.text("limit").isPresent()) {
             throw parameters.invalid(
@@ -273,16 +281,17 @@ final class TimeRangeRoutes {
                 unit.isPresent()
                         ? tidemark.histogram(query, unit.get(), zone(parameters), pageToken, deadline, searched)
                         : tidemark.histogram(query, (int) buckets, pageToken, deadline, searched));
-        return ApiReply.json(200, json(histogram));
+        return ApiReply.json(200, json(request, histogram));
     }
 
-    private ObjectNode json(Histogram histogram) {
+    private ObjectNode json(ApiRequest request, Histogram histogram) {
         ObjectNode json =
                 StrictJsonMapper.object().put("kind", "KafkaRecordHistogram").put("exact", histogram.isExact());
         histogram.nextToken().ifPresent(token -> json.put("next_page_token", token));
         histogram
                 .readBytes()
-                .ifPresent(bytes -> json.put("max_parallel", maxParallel).put("read_bytes", bytes));
+                .ifPresent(bytes -> json.put("max_parallel", offeredWidth(request, histogram.readBytes()))
+                        .put("read_bytes", bytes));
         if (histogram.uncompared().count() > 0) {
             json.set("uncompared", RangePageJson.uncompared(histogram.uncompared()));
         }

@@ -5,6 +5,7 @@ import io.tidemark.api.DeliveryVariables;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.MetricSettings;
+import io.tidemark.api.ReadWidth;
 import io.tidemark.api.StoreLimitVariables;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.delivery.DeliverySettings;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * @param maintenanceMargin maintenance starts no new work if less than this time is left until Lambda's timeout.
  *     If this margin is more than half of the invocation's time, that half is used as the margin.
  * @param metrics the formatter for metrics; absent if no metrics are sent
+ * @param readsFollowQuota whether a read is as wide as Lambda's quota allows, up to {@code maxParallelReads}
  */
 record FunctionSettings(
         String handler,
@@ -40,7 +42,8 @@ record FunctionSettings(
         Optional<MetricLogLine> metrics,
         MaintenanceSettings maintenance,
         DeliverySettings delivery,
-        int maxParallelReads) {
+        int maxParallelReads,
+        boolean readsFollowQuota) {
     static final String HANDLER = "QUARKUS_LAMBDA_HANDLER";
     static final String STORE = "TIDEMARK_STORE";
     static final String NATIVE_CIPHER = "TIDEMARK_NATIVE_CIPHER";
@@ -50,6 +53,7 @@ record FunctionSettings(
     static final String MERGE_MAX_AGE_MINUTES = "TIDEMARK_MERGE_MAX_AGE_MINUTES";
     static final String SWEEP_GRACE_MINUTES = "TIDEMARK_SWEEP_GRACE_MINUTES";
     static final String MAX_PARALLEL_READS = "TIDEMARK_MAX_PARALLEL_READS";
+    static final String READS_FOLLOW_QUOTA = "TIDEMARK_READS_FOLLOW_QUOTA";
 
     /** Names of the handlers that call other Lambda functions. */
     static final List<String> DELIVERY_HANDLERS = List.of("wake", "deliver");
@@ -104,7 +108,8 @@ record FunctionSettings(
                 MetricSettings.of(variables),
                 StoreLimitVariables.withCapacity(maintenance(variables), variables),
                 DeliveryVariables.read(variables, clusterId),
-                variables.number(MAX_PARALLEL_READS, 1, 1_000, HandlerDependencies.DEFAULT_MAX_PARALLEL_READS));
+                variables.number(MAX_PARALLEL_READS, 1, 1_000, ReadWidth.OF_A_NEW_ACCOUNT),
+                variables.flag(READS_FOLLOW_QUOTA, false));
     }
 
     private static MaintenanceSettings maintenance(EnvironmentVariables variables) {

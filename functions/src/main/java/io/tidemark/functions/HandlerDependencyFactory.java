@@ -6,6 +6,7 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.LayoutCheck;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.ReadWidth;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.search.EventFilter;
@@ -27,6 +28,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -103,11 +105,20 @@ final class HandlerDependencyFactory {
     private HandlerDependencies service(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
         LayoutCheck.refuseNewerLayout(items);
+        List<Runnable> priming = new ArrayList<>(priming(objects, items, environment, settings));
+        ReadWidth width = settings::maxParallelReads;
+        if (settings.readsFollowQuota()
+                && settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation aws) {
+            QuotaReadWidth quota = new QuotaReadWidth(aws.settings(), settings.maxParallelReads(), environment.clock());
+            // It comes first, because each new class can undo compiled code.
+            priming.add(0, quota::askLambda);
+            width = quota;
+        }
         HandlerDependencies service = connect(
                         objects, items, environment, settings, settings.clusterId(), System.out::println)
                 .with(delivery(settings))
-                .withMaxParallelReads(settings.maxParallelReads());
-        snapStartHooks = Optional.of(new SnapStartHooks(service, priming(objects, items, environment, settings)));
+                .withReadWidth(width);
+        snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
         return service;
     }
 

@@ -84,6 +84,7 @@ class FunctionSettingsTest {
         variables.put("TIDEMARK_MAX_SUBSCRIBED_PARTITIONS", "7");
         variables.put("TIDEMARK_DELIVER_FUNCTION", "prod-deliver:live");
         variables.put("TIDEMARK_MAX_PARALLEL_READS", "400");
+        variables.put("TIDEMARK_READS_FOLLOW_QUOTA", "true");
         AwsSettings.AwsCallLimits limits = new AwsSettings.AwsCallLimits(
                 Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(7), 4, 128);
         AwsSettings aws = new AwsSettings(
@@ -106,7 +107,8 @@ class FunctionSettingsTest {
                         new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 16, false)
                                 .withCapacity(80, 40),
                         new DeliverySettings(List.of("arn:a", "arn:b"), 7, "prod-deliver:live", "prod_1"),
-                        400));
+                        400,
+                        true));
     }
 
     @Test

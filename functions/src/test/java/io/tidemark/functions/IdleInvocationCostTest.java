@@ -126,7 +126,7 @@ class IdleInvocationCostTest {
 
     /**
      * Runs the schedules of one day. The queue has a backlog and an expired lock, but no worker. As in docs/reference/prices.md, each
-     * call is assumed to take 100 ms with 1,769 MB, and Lambda to log 1.5 KB about it. The module's tests check the
+     * call is assumed to take 100 ms with 1,769 MB. The module's tests check the
      * schedules, and that there are seven alarms.
      */
     @Test
@@ -148,14 +148,12 @@ class IdleInvocationCostTest {
             maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(15)));
         }
 
-        double call = LambdaPrices.SCHEDULED_CALL
-                + LambdaPrices.run(1_769, Duration.ofMillis(100))
-                + 1_500 * LambdaPrices.LOGGED_BYTE;
+        double call = LambdaPrices.SCHEDULED_CALL + LambdaPrices.run(1_769, Duration.ofMillis(100));
         double month = meter.reading().minus(before).dollarsPerMonth(day)
                 + ListPrices.perMonth((double) (handlers.size() + day.toMinutes()) * call, day);
         assertThat(handlers).hasSameSizeAs(HttpLambdaFunction.values());
         assertThat(metricLines).as("only the daily sweep reports").hasSizeLessThanOrEqualTo(1);
-        assertThat(month).isCloseTo(0.30, within(0.05));
+        assertThat(month).isCloseTo(0.25, within(0.02));
         assertThat(month + 7 * LambdaPrices.ALARM_PER_MONTH).isLessThan(1);
     }
 

@@ -21,6 +21,7 @@ import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
+import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -47,7 +48,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Counts the log bytes of a small write, with the module's defaults and in its frugal example, for docs/reference/prices.md. */
+/** Counts the log bytes of a small write, with the module's defaults and with all logs, for docs/reference/prices.md. */
 @Isolated // captures the log
 @Exhaustive
 class LogCostTest {
@@ -85,28 +86,46 @@ class LogCostTest {
     private final List<String> lines = new ArrayList<>();
 
     @Test
-    void smallWriteWithTheDefaultsLogsWhatTheManualSays() throws IOException {
+    void smallWriteWithAllLogsAndTracesCostsWhatTheManualSays() throws IOException {
         int metrics = metricBytesOfAWrite("all");
         int access = accessLogBytes("short_access_log", "more_access_log");
 
         assertThat(Files.readString(Path.of("../docs/reference/prices.md")))
-                .contains(cell(PLATFORM_BYTES), cell(metrics), cell(access))
+                .contains(cell(PLATFORM_BYTES), cell(metrics))
                 .contains(total(WITHOUT_LOGS + TRACES + price(PLATFORM_BYTES) + price(metrics) + price(access)));
     }
 
     @Test
-    void millionSmallWritesOfTheFrugalExampleCostAtMostFourDollars() throws IOException {
-        assertThat(Files.readString(MODULE.resolve("examples/frugal/main.tf")))
-                .containsPattern("traced_functions += \\[\"admin\"]")
-                .containsPattern("platform_log_level += \"WARN\"")
-                .containsPattern("metric_lines += \"essential\"")
-                .containsPattern("access_log += \"short\"");
-        int access = accessLogBytes("short_access_log");
+    void millionSmallWritesWithTheDefaultsCostWhatTheManualSays() throws IOException {
+        int access = accessLogBytes("short_access_log", "more_access_log");
 
         assertThat(metricBytesOfAWrite("essential")).isZero();
-        assertThat(WITHOUT_LOGS + price(access)).isLessThanOrEqualTo(4.00);
+        assertThat(WITHOUT_LOGS + IDEMPOTENCY_KEYS + price(access)).isLessThanOrEqualTo(5.60);
         assertThat(Files.readString(Path.of("../docs/reference/prices.md")))
-                .contains(cell(access), total(WITHOUT_LOGS + price(access)));
+                .contains(cell(access), cell(accessLogBytes("short_access_log")), total(WITHOUT_LOGS + price(access)));
+    }
+
+    @Test
+    void coldStartsAndSlowCallsGetALineAlsoWithoutMetrics() {
+        ManualClock clock = new ManualClock(0);
+        InvocationLogger logger = new InvocationLogger(
+                clock, new JsonLogFormatter(), new StoreUsageCounter(), Optional.empty(), lines::add);
+        InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);
+        CallContext context = new CallContext("request", Caller.ANONYMOUS, Duration.ofSeconds(25));
+
+        List<String> logged = IdleInvocationCostTest.logLinesOf(() -> {
+            for (int ms : List.of(30, 999, 1_000)) {
+                runner.run("fetch", context, call -> {
+                    clock.advance(Duration.ofMillis(ms));
+                    return "";
+                });
+            }
+        });
+
+        assertThat(logged)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("cold start, elapsedMs=30 "),
+                        line -> assertThat(line).contains("slow call, elapsedMs=1000 "));
     }
 
     @Test
@@ -174,7 +193,7 @@ class LogCostTest {
                 assertThat(post(handler, PATH, RECORD)).contains("\"offset\":" + i);
             }
         });
-        assertThat(otherLines).isEmpty();
+        assertThat(otherLines).singleElement().asString().contains("cold start");
         // Lambda's request ids are UUIDs.
         int bytes = lines.stream()
                 .map(line -> line.replace("\"request\"", '"' + "0".repeat(36) + '"'))
@@ -207,7 +226,7 @@ class LogCostTest {
     }
 
     private static String cell(int bytes) {
-        return String.format(Locale.ROOT, "| $%.2f for %d bytes |", price(bytes), Math.round(bytes / 10.0) * 10);
+        return String.format(Locale.ROOT, "$%.2f for %d bytes |", price(bytes), Math.round(bytes / 10.0) * 10);
     }
 
     private static String total(double dollars) {

@@ -89,8 +89,7 @@ public final class TransactionCoordinator {
         try {
             return ResultOrError.of(new ProducerEpoch(producerIds.take(), (short) 0));
         } catch (StoreUnavailableException e) {
-            return ResultOrError.failure(
-                    KafkaError.COORDINATOR_NOT_AVAILABLE, e.advice());
+            return ResultOrError.failure(KafkaError.COORDINATOR_NOT_AVAILABLE, e.advice());
         }
     }
 

@@ -70,8 +70,7 @@ final class TransactionStateUpdater {
             return tryToApply(id, deadline, rule);
         } catch (StoreUnavailableException e) {
             LOG.warn("cannot read or change a transactional id, transactionalId={} reason={}", id, e.toString());
-            return ResultOrError.failure(
-                    KafkaError.COORDINATOR_NOT_AVAILABLE, e.advice());
+            return ResultOrError.failure(KafkaError.COORDINATOR_NOT_AVAILABLE, e.advice());
         }
     }
 

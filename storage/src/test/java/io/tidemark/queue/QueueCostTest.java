@@ -44,10 +44,8 @@ final class QueueCostTest {
     private static final double CALL_DOLLARS =
             LambdaPrices.API_REQUEST + LambdaPrices.run(1_024, Duration.ofMillis(50));
 
-    /** The three kinds of log lines of a call, from docs/reference/prices.md. */
-    private static final double LOG_DOLLARS = (800 + 490 + 500) * LambdaPrices.LOGGED_BYTE;
-
-    private static final double TRACE_DOLLARS = 5.00 / MILLION;
+    /** The line of a call in the access log, from docs/reference/prices.md. */
+    private static final double LOG_DOLLARS = 500 * LambdaPrices.LOGGED_BYTE;
 
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
@@ -81,10 +79,10 @@ final class QueueCostTest {
     /** The price of a million produce requests is from docs/reference/prices.md. It includes their keys and maintenance. */
     @ParameterizedTest
     @CsvSource({
-        "1,   1,   5.34,  3.00, 8.34, 18.40",
-        "1,   10,  5.34,  0.36, 5.70, 11.30",
-        "10,  10,  10.00, 0.33, 1.33, 2.48",
-        "100, 100, 10.00, 0.03, 0.13, 0.25"
+        "1,   1,   5.34,  3.00, 8.34, 8.80",
+        "1,   10,  5.34,  0.36, 5.70, 5.96",
+        "10,  10,  10.00, 0.33, 1.33, 1.38",
+        "100, 100, 10.00, 0.03, 0.13, 0.14"
     })
     @Exhaustive
     void millionMessagesCostWhatTheGuideSays(
@@ -103,16 +101,9 @@ final class QueueCostTest {
         double perRequest = ListPrices.dollars(meter.reading().minus(before)) / receives + CALL_DOLLARS;
         double ofWorkers = perRequest * MILLION / batch;
         double ofBoth = ofWorkers + produceRequests / written;
-        double ofDefaults = logsAndTraces(MILLION / batch) + logsAndTraces(MILLION / written);
+        double ofDefaults = LOG_DOLLARS * MILLION * (1.0 / batch + 1.0 / written);
         assertThat(new double[] {ofWorkers, ofBoth, ofBoth + ofDefaults})
                 .containsExactly(new double[] {receiving, together, withDefaults}, within(0.01));
-    }
-
-    /** X-Ray traces the first call of each second, and 5 % of the others. The calls come at random times of a month. */
-    private static double logsAndTraces(int calls) {
-        double perSecond = calls / ListPrices.perMonth(1, Duration.ofSeconds(1));
-        double first = (1 - Math.exp(-perSecond)) / perSecond;
-        return calls * (LOG_DOLLARS + TRACE_DOLLARS * (first + 0.05 * (1 - first)));
     }
 
     @Test
@@ -128,9 +119,9 @@ final class QueueCostTest {
         assertThat(meter.reading().minus(before).itemReads().chargedUnits()).isEqualTo(9);
     }
 
-    /** The worker sleeps as it is told, so nearly each of its calls is the first of its second, and is traced. */
+    /** The worker sleeps as it is told. */
     @ParameterizedTest
-    @CsvSource({"false, 10.7, 1.0, 3.7", "true, 30.8, 2.9, 10.8"})
+    @CsvSource({"false, 10.7, 1.0, 1.1", "true, 30.8, 2.9, 3.2"})
     @Exhaustive
     void quietWorkerCostsWhatTheGuideSays(
             boolean hasRecordEachMinute, double pollsPerMinute, double dollars, double withDefaults) {
@@ -157,7 +148,7 @@ final class QueueCostTest {
         }
 
         double plain = ListPrices.perMonth(storeDollars + polls * CALL_DOLLARS, measured);
-        double ofDefaults = ListPrices.perMonth(polls * (LOG_DOLLARS + TRACE_DOLLARS), measured);
+        double ofDefaults = ListPrices.perMonth(polls * LOG_DOLLARS, measured);
         assertThat(new double[] {(double) polls / minutes, plain, plain + ofDefaults})
                 .containsExactly(new double[] {pollsPerMinute, dollars, withDefaults}, within(0.1));
     }

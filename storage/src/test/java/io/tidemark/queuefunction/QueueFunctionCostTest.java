@@ -20,8 +20,6 @@ final class QueueFunctionCostTest {
     private static final double INVOCATION = 0.2e-6;
     private static final double GB_SECOND = 13.3334e-6;
     private static final double SCHEDULE = 1e-6;
-    /** Lambda's own 800 bytes in the log of each invocation. */
-    private static final double LOG = 0.37e-6;
 
     private static final int MINUTES_IN_A_MONTH = 43_800;
     /** Assumed for each request to the table, together with the work between two of them. */
@@ -49,7 +47,6 @@ final class QueueFunctionCostTest {
         return (usage.itemReads().chargedUnits() + otherReads) * READ
                 + usage.itemWrites().writeUnits() * WRITE
                 + INVOCATION
-                + LOG
                 + requests * REQUEST_SECONDS * gigabytes * GB_SECOND;
     }
 
@@ -75,7 +72,7 @@ final class QueueFunctionCostTest {
                 .as("functions, topic, group, and head with share item")
                 .isEqualTo(4);
         assertThat(idle.itemReads().chargedUnits()).isEqualTo(4);
-        assertThat(month(idle)).isBetween(0.135, 0.145);
+        assertThat(month(idle)).isBetween(0.115, 0.125);
         assertThat(idleMinute(new FunctionEnvironment(100)).itemReads().chargedUnits())
                 .isEqualTo(103);
     }
@@ -104,8 +101,8 @@ final class QueueFunctionCostTest {
         assertThat(env.wakes).as("a run starts no other").isZero();
         double message =
                 dollars(wake, READS_FOR_SUBSCRIPTIONS, 0.5) + dollars(deliver, CLOCK_READS, 1) + 0.1 * GB_SECOND;
-        assertThat(message * 1e6).isBetween(10.5, 11.5);
-        assertThat(month(idle) + MINUTES_IN_A_MONTH * message).isBetween(0.615, 0.625);
+        assertThat(message * 1e6).isBetween(9.5, 10.5);
+        assertThat(month(idle) + MINUTES_IN_A_MONTH * message).isBetween(0.565, 0.575);
     }
 
     @Test

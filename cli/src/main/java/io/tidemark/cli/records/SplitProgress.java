@@ -71,7 +71,8 @@ public final class SplitProgress {
             hasHinted = true;
             line.clear();
             err.println("tidemark: this read is as wide as the deployment allows. To make it faster, raise "
-                    + now.limitingSetting().get().replaceAll("\\W", "") + " in the Terraform module.");
+                    + now.limitingSetting().get().replaceAll("\\W", "") + " in the Terraform module, or"
+                    + " Lambda's quota of concurrent executions if that input is not set.");
         }
         return text + ", " + (seconds < 120 ? seconds + " s" : seconds / 60 + " min") + " left";
     }

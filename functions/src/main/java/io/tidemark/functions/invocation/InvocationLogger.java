@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds the request id and the function name to log lines. Prints the metrics when an invocation ends.
@@ -21,6 +23,9 @@ import java.util.function.Consumer;
  * <p>Requires one invocation at a time, as on Lambda. Otherwise the metrics of concurrent invocations get mixed.
  */
 public final class InvocationLogger implements InvocationObserver, QueueEvent.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(InvocationLogger.class);
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
     private final Clock clock;
     private final JsonLogFormatter log;
     private final StoreUsageCounter meter;
@@ -73,6 +78,22 @@ public final class InvocationLogger implements InvocationObserver, QueueEvent.Li
         ofQueues.forEach(invocation::add);
         metrics.filter(line -> line.isDue(invocation))
                 .ifPresent(line -> output.accept(line.of(invocation, elapsed, clock.instant())));
+        logIfSlowOrCold(invocation, elapsed);
         log.ended();
+    }
+
+    /** By default, a call that succeeds has no other line in the function's log. Nobody waits for an idle call. */
+    private static void logIfSlowOrCold(FunctionInvocation invocation, Duration elapsed) {
+        if (!invocation.isIdle() && (invocation.coldStart() || elapsed.compareTo(SLOW) >= 0)) {
+            LOG.info(
+                    "{}, elapsedMs={} readUnits={} writeUnits={} conflicts={} objectReads={} objectWrites={}",
+                    invocation.coldStart() ? "cold start" : "slow call",
+                    elapsed.toMillis(),
+                    invocation.count(InvocationMetric.READ_UNITS),
+                    invocation.count(InvocationMetric.WRITE_UNITS),
+                    invocation.count(InvocationMetric.CONFLICTS),
+                    invocation.count(InvocationMetric.OBJECT_READS),
+                    invocation.count(InvocationMetric.OBJECT_WRITES));
+        }
     }
 }

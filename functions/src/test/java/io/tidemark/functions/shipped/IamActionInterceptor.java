@@ -80,8 +80,10 @@ public final class IamActionInterceptor implements ExecutionInterceptor {
         }
         if (request instanceof LambdaRequest) {
             add(
-                    "lambda:InvokeFunction",
-                    "function:" + field(request, "FunctionName").orElseThrow());
+                    "lambda:" + (operation.equals("Invoke") ? "InvokeFunction" : operation),
+                    field(request, "FunctionName")
+                            .map(name -> "function:" + name)
+                            .orElse("*"));
             return;
         }
         String bucket = field(request, "Bucket").orElseThrow();

@@ -39,6 +39,7 @@ public final class TerraformRolesCheck {
             Map.entry("kms:GenerateDataKey", "S3 and SQS use the keys with the role of the function"),
             Map.entry("s3:ListBucket", "without it, S3 answers 403 instead of 404 for a missing object"),
             Map.entry("s3:AbortMultipartUpload", "maintenance calls it only after a failed merge"),
+            Map.entry("fetch lambda:GetAccountSettings", "QuotaReadWidthTest sees this call"),
             Map.entry("lambda:InvokeFunction", "this check calls no functions: they are not on the emulator"),
             Map.entry("wake dynamodb:PutItem", "during an upgrade, an earlier release writes timers with this role"),
             Map.entry("wake dynamodb:DeleteItem", "it deletes those timers, and a redrive whose subscription is gone"),

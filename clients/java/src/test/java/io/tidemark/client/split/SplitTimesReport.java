@@ -27,7 +27,7 @@ public final class SplitTimesReport {
         double searchMs = Double.parseDouble(arguments[0]);
         double exportMs = Double.parseDouble(arguments[1]);
         double zstdMs = Double.parseDouble(arguments[2]);
-        for (int width : new int[] {4, 32, ADVISED_WIDTH, 400, 1_000}) {
+        for (int width : new int[] {4, 32, 100, ADVISED_WIDTH, 400, 1_000}) {
             print("search", plain(6, width, searchMs).search());
         }
         print("search", plain(1_000, ADVISED_WIDTH, searchMs).search());

@@ -156,8 +156,7 @@ public final class ProduceApi {
                     writer.topicNotRead(TopicNameResolver.id(topic.topicId()), data.index(), shared(records.buffer()));
                 }
             }
-            return ResultOrError.failure(
-                    KafkaError.KAFKA_STORAGE_ERROR, e.advice());
+            return ResultOrError.failure(KafkaError.KAFKA_STORAGE_ERROR, e.advice());
         }
     }
 

@@ -1,0 +1,62 @@
+package io.tidemark.functions;
+
+import io.tidemark.api.ReadWidth;
+import io.tidemark.store.aws.AwsSettings;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.services.lambda.LambdaClient;
+import software.amazon.awssdk.services.lambda.LambdaClientBuilder;
+
+/** Gives one read a tenth of the account's unreserved concurrency, so that several reads leave room for the writers. */
+final class QuotaReadWidth implements ReadWidth {
+    private static final Logger LOG = LoggerFactory.getLogger(QuotaReadWidth.class);
+    private static final Duration VALID = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int SHARE = 10;
+
+    private final AwsSettings aws;
+    private final int ceiling;
+    private final Clock clock;
+    private int unreserved;
+    private Instant validUntil = Instant.MIN;
+
+    QuotaReadWidth(AwsSettings aws, int ceiling, Clock clock) {
+        this.aws = aws;
+        this.ceiling = ceiling;
+        this.clock = clock;
+    }
+
+    @Override
+    public synchronized int known() {
+        return Math.min(ceiling, Math.max(OF_A_NEW_ACCOUNT, unreserved / SHARE));
+    }
+
+    @Override
+    public synchronized int refreshed() {
+        if (!clock.instant().isBefore(validUntil)) {
+            validUntil = clock.instant().plus(VALID);
+            unreserved = askLambda();
+        }
+        return known();
+    }
+
+    /** Returns the unreserved concurrency, or 0 after a failure. It keeps no connection, which a snapshot would outlast. */
+    int askLambda() {
+        LambdaClientBuilder builder = LambdaClient.builder()
+                .httpClientBuilder(Apache5HttpClient.builder())
+                .overrideConfiguration(client -> client.apiCallTimeout(TIMEOUT));
+        aws.endpoint().ifPresent(builder::endpointOverride);
+        try (LambdaClient lambda = builder.build()) {
+            return lambda.getAccountSettings().accountLimit().unreservedConcurrentExecutions();
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "cannot read Lambda's quota, so large reads are as slow as in a new account, reason={}",
+                    e.toString());
+            return 0;
+        }
+    }
+}

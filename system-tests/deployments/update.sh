@@ -1,0 +1,58 @@
+#!/usr/bin/env bash
+# Lets the update of one function fail on an emulator, with a package from a file and with one from S3. The next apply must
+# not succeed with the old code, and the command in its error must help. Start it with: system-tests/deployments/run update
+set -euo pipefail
+refuse=$(cd "$(dirname "$0")" && pwd)/refuse-update.py
+cd "$(dirname "$0")/../../infra"
+init=()
+# shellcheck source=/dev/null
+. ./offline.sh
+
+export AWS_ACCESS_KEY_ID=emulator AWS_SECRET_ACCESS_KEY=emulator AWS_DEFAULT_REGION=eu-central-1
+export AWS_EC2_METADATA_DISABLED=true AWS_ENDPOINT_URL=$TIDEMARK_TEST_ENDPOINT
+export TF_VAR_endpoint=$TIDEMARK_TEST_ENDPOINT TF_VAR_package_file=unused
+
+fail() {
+    echo "update: $1" >&2
+    cat log >&2
+    exit 1
+}
+
+copy=$(mktemp -d)
+trap 'rm -rf "$copy"' EXIT
+cp -R modules "$copy"
+cp emulator/{emulator,provider_override}.tf emulator/*.tfvars "$copy/modules/tidemark/examples/minimal"
+cd "$copy/modules/tidemark/examples/minimal"
+apply=(terraform apply -auto-approve -input=false -no-color -target=module.tidemark.aws_lambda_alias.live)
+
+# Makes the package NAME.zip, and gives the module these inputs.
+release() {
+    echo "$1" >code
+    python3 -m zipfile -c "$1.zip" code
+    aws s3 cp --quiet "$1.zip" s3://releases/
+    printf 'module "tidemark" {\n%b\n}\n' "$2" >package_override.tf
+}
+
+upgrade() {
+    release "$@"
+    ! "$refuse" "${apply[@]}" >log 2>&1 || fail "$1: the refused update has succeeded"
+    grep -q UpdateFunctionCode log || fail "$1: the apply has failed for another reason"
+    # A provider can also repeat the update by itself.
+    if ! "${apply[@]}" >log 2>&1; then
+        cure=$(tr '\n' ' ' <log | grep -o 'aws lambda update-function-code [^"]* --publish') || fail "$1: the error has no cure"
+        # shellcheck disable=SC2086 # the words of the command
+        ${cure/NAME/tidemark-fetch} >/dev/null
+        "${apply[@]}" >log 2>&1 || fail "$1: the apply after the cure has failed"
+        echo "update: $1: the second apply has failed, and its command has helped"
+    fi
+    live=$(aws lambda get-function --function-name tidemark-fetch --qualifier live --query Configuration.CodeSha256 --output text)
+    [ "$live" = "$(openssl dgst -sha256 -binary "$1.zip" | base64)" ] || fail "$1: the apply has succeeded, but fetch has the old code"
+}
+
+aws s3 mb s3://releases >/dev/null
+release first 'package_file = "first.zip"'
+terraform "${init[@]}" >/dev/null
+"${apply[@]}" >log 2>&1 || fail "the first apply has failed"
+upgrade file 'package_file = "file.zip"'
+upgrade object 'package_file = null\ns3_bucket = "releases"\ns3_key = "object.zip"'
+echo "update: no apply has succeeded with old code"
