@@ -1659,6 +1659,35 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/offsets:list:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    post:
+      operationId: listTopicOffsets
+      tags: [lookup]
+      summary: Look up offsets of many partitions of one topic
+      description: Works like `listOffsets`, but an IAM policy can allow it for one topic.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/OffsetsQuery"
+      responses:
+        "200":
+          description: the result for each partition, in the order of the request
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OffsetsAnswers"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/offsets:list:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -5558,9 +5587,11 @@ components:
           maxItems: 1000
           items:
             type: object
-            required: [topic_name, partition_id, timestamp]
+            required: [partition_id, timestamp]
             properties:
-              topic_name: {type: string}
+              topic_name:
+                description: Required, unless the path has the topic. It cannot name another topic than the path.
+                type: string
               partition_id:
                 $ref: "#/components/schemas/PartitionId"
               timestamp:

@@ -235,11 +235,9 @@ class Read(Job):
             self.assertGreater(len(parts), 2)
             self.assertEqual(sum(map(len, parts)), 20)
 
-    def test_clients_look_up_each_partition_after_the_route_for_all_topics_is_refused(self) -> None:
+    def test_clients_look_up_a_time(self) -> None:
         for language in DRIVERS:
             self.assertEqual(self.client(language, {"do": "offsets_at", "topic": "events", "time": "-1h"}), [[0, 0]])
-
-            self.assert_refused("POST /offsets:list")
 
 
 class Work(Job):

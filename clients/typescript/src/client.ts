@@ -261,12 +261,12 @@ export class Topic<V = unknown> {
     type Found = { partition_id: number; offset: number; kafka_error_code?: number };
     const timestamp = timeMs(time);
     const { partitions_count: length } = await this.#http.json<{ partitions_count: number }>("GET", this.#path);
-    const partitions = Array.from({ length }, (_, id) => ({ topic_name: this.name, partition_id: id, timestamp }));
+    const partitions = Array.from({ length }, (_, id) => ({ partition_id: id, timestamp }));
     const { data } = await this.#http
-      .json<{ data: Found[] }>("POST", "/offsets:list", { isolation_level: "read_committed", partitions })
+      .json<{ data: Found[] }>("POST", `${this.#path}/offsets:list`, { isolation_level: "read_committed", partitions })
       .catch((error: unknown) => {
-        // An IAM policy for one topic cannot allow that route.
-        if (isDenied(error)) return { data: [] };
+        // A request for one partition then gives the offset, or the exact error.
+        if (error instanceof TidemarkError && String(error.status).startsWith("4")) return { data: [] };
         throw error;
       });
     const query = `offset_type=timestamp&isolation_level=read_committed&timestamp=${segment(String(forApi(new Date(timestamp))))}`;

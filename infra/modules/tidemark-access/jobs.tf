@@ -25,9 +25,9 @@ locals {
     "GET/${local.topic}/partitions",
     # One partition, its offsets, and its records.
     "GET/${local.topic}/partitions/*",
-    "GET/${local.topic}/configs",
-    # A slow read by key says whether the topic lacks an index.
-    "GET/${local.topic}/configs/tidemark.key.index",
+    "POST/${local.topic}/offsets:list",
+    # All configs, and each of them. One line for both leaves room for six topics in a policy.
+    "GET/${local.topic}/configs*",
   ]
 
   work = [

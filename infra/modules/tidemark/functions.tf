@@ -269,6 +269,16 @@ resource "aws_lambda_function" "this" {
   }
 }
 
+# Terraform does not know the hash of a package in s3_bucket, so the functions are compared with each other.
+resource "terraform_data" "same_code" {
+  lifecycle {
+    precondition {
+      condition     = length(toset([for f in aws_lambda_function.this : f.version == "" ? "" : f.code_sha256])) == 1
+      error_message = "The functions have different code, as after a failed update: ${jsonencode({ for f in aws_lambda_function.this : f.code_sha256 => f.function_name... })}. For each with the old code, run \"aws lambda update-function-code --function-name NAME --s3-bucket ${aws_lambda_function.this["admin"].s3_bucket} --s3-key ${aws_lambda_function.this["admin"].s3_key}${var.s3_object_version == null ? "" : " --s3-object-version ${var.s3_object_version}"} --publish\", and apply again."
+    }
+  }
+}
+
 # Callers use this alias. An upgrade or a rollback points it to another version.
 resource "aws_lambda_alias" "live" {
   for_each = local.functions
@@ -277,13 +287,7 @@ resource "aws_lambda_alias" "live" {
   function_name    = aws_lambda_function.this[each.key].function_name
   function_version = aws_lambda_function.this[each.key].version
 
-  # The hash of a package in s3_bucket is unknown, so the functions are compared with each other.
-  lifecycle {
-    precondition {
-      condition     = length(toset([for f in aws_lambda_function.this : f.version == "" ? "" : f.code_sha256])) == 1
-      error_message = "The functions have different code, as after a failed update: ${jsonencode({ for f in aws_lambda_function.this : f.code_sha256 => f.function_name... })}. For each with the old code, run \"aws lambda update-function-code --function-name NAME --s3-bucket ${aws_lambda_function.this[each.key].s3_bucket} --s3-key ${aws_lambda_function.this[each.key].s3_key}${var.s3_object_version == null ? "" : " --s3-object-version ${var.s3_object_version}"} --publish\", and apply again."
-    }
-  }
+  depends_on = [terraform_data.same_code]
 }
 
 resource "aws_cloudwatch_log_group" "function" {

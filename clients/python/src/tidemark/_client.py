@@ -285,12 +285,12 @@ class Topic:
         ms = time_ms(time)
         partitions = range(self._http.json("GET", self._path)["partitions_count"])
         try:
-            lookups = [{"topic_name": self.name, "partition_id": each, "timestamp": ms} for each in partitions]
+            lookups = [{"partition_id": each, "timestamp": ms} for each in partitions]
             body = {"isolation_level": "read_committed", "partitions": lookups}
-            found = self._http.json("POST", "/offsets:list", body)["data"]
+            found = self._http.json("POST", f"{self._path}/offsets:list", body)["data"]
         except TidemarkError as error:
-            # An IAM policy for one topic cannot allow that route.
-            if error.status != 403:
+            # A request for one partition then gives the offset, or the exact error.
+            if error.status not in range(400, 500):
                 raise
             found = []
         offsets = {each["partition_id"]: each["offset"] for each in found if not each["kafka_error_code"]}

@@ -33,9 +33,9 @@ mock_resource "aws_iam_role" {
   defaults = { arn = "arn:aws:iam::111122223333:role/tidemark" }
 }
 
-# The hash of tests/function.zip, which is empty.
+# The hash of tests/function.zip.
 mock_resource "aws_lambda_function" {
-  defaults = { code_sha256 = "47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=" }
+  defaults = { code_sha256 = "hznHbmgfkAkjuQDJ3w73XPQh05yrtUZQxLmtGbanbYU=" }
 }
 
 mock_resource "aws_lambda_alias" {

@@ -14,6 +14,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** HTTP operations that look up offsets: earliest, latest, or by timestamp. */
 final class OffsetLookupRoutes {
@@ -51,7 +52,13 @@ final class OffsetLookupRoutes {
     }
 
     Map<String, RouteHandler> byId() {
-        return Map.of("getPartitionOffset", this::partitionOffset, "listOffsets", this::listOffsets);
+        return Map.of(
+                "getPartitionOffset",
+                this::partitionOffset,
+                "listOffsets",
+                request -> listOffsets(request, Optional.empty()),
+                "listTopicOffsets",
+                request -> listOffsets(request, Optional.of(request.topic().value())));
     }
 
     private ApiReply partitionOffset(ApiRequest request) {
@@ -77,9 +84,12 @@ final class OffsetLookupRoutes {
                 200, PartitionOffsetsJson.earliestAndLatest(service.clusterId(), partition, earliest, latest));
     }
 
-    private ApiReply listOffsets(ApiRequest request) {
-        ListOffsetsJson body = ListOffsetsJson.read(request.text(), request.permissions());
+    private ApiReply listOffsets(ApiRequest request, Optional<String> topicOfPath) {
+        ListOffsetsJson body = ListOffsetsJson.read(request.text(), topicOfPath, request.permissions());
         List<ResultOrError<OffsetLookupResult>> answers = service.tidemark().listSeveralOffsets(body.toRequest());
+        if (topicOfPath.isPresent() && answers.stream().allMatch(ResultOrError.Failure.class::isInstance)) {
+            var unused = service.topic(request); // An unknown topic gets status 404, as on each route below a topic.
+        }
         request.invocation().addErrors(answers);
         return ApiReply.json(200, body.toJson(answers));
     }

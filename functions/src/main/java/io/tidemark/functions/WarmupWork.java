@@ -97,6 +97,8 @@ record WarmupWork(Runnable usual, Runnable rare) {
                     handler.accept(get(topic + byTime + log.earlyTime()));
                     handler.accept(get(
                             topic + "/partitions/0/offset?offset_type=earliest_and_latest&include_timestamps=true"));
+                    handler.accept(
+                            post(topic + "/offsets:list", "{\"partitions\":[{\"partition_id\":0,\"timestamp\":-1}]}"));
                     handler.accept(post(CLUSTER + "/offsets:list", """
                             {"partitions":[{"topic_name":"%1$s","partition_id":0,"timestamp":%2$d},
                              {"topic_name":"%1$s","partition_id":1,"timestamp":-1}]}""".formatted(

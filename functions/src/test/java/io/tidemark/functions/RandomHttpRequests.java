@@ -170,7 +170,7 @@ final class RandomHttpRequests {
             case "updateTopic" -> "{\"partitions_count\":%d}".formatted(random.nextInt(5));
             case "produceRecords" -> repeat(1 + random.nextInt(4), "");
             case "produceRecordsBatch" -> "{\"entries\":[" + repeat(1 + random.nextInt(3), ",") + "]}";
-            case "listOffsets" ->
+            case "listOffsets", "listTopicOffsets" ->
                 ("{\"isolation_level\":\"read_committed\",\"partitions\":[{\"topic_name\":\"%s\","
                                 + "\"partition_id\":%d,\"timestamp\":%d}]}")
                         .formatted(topic(), random.nextInt(3), random.nextInt(12) - 8);

@@ -72,6 +72,7 @@ final class ThrottledRoutesTest {
             POST topics/t/records:read {}
             GET topics/t/histogram
             GET topics/t/partitions/0/offset?offset_type=latest
+            POST topics/t/offsets:list {'partitions':[{'partition_id':0,'timestamp':1}]}
             POST offsets:list {'partitions':[{'topic_name':'t','partition_id':0,'timestamp':1}]}
             PUT topics/t/subscriptions/s {'function':'arn:aws:lambda:us-east-1:123456789012:function:f','tries':3,'dead_letters':true}
             POST topics/t/subscriptions/s:pause

@@ -19,6 +19,7 @@ final class RouteChangeLog {
             // These only read.
             "readRecords",
             "listOffsets",
+            "listTopicOffsets",
             "findSchemaInSubject",
             "checkCompatibility",
             "checkCompatibilityWithVersion",

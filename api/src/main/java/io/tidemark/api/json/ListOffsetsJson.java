@@ -51,7 +51,8 @@ public final class ListOffsetsJson {
         this.entries = List.copyOf(entries);
     }
 
-    public static ListOffsetsJson read(String text, PermissionChecker permissions) {
+    /** @param topicOfPath the only topic that the body may name, because an IAM policy sees only the path */
+    public static ListOffsetsJson read(String text, Optional<String> topicOfPath, PermissionChecker permissions) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
@@ -61,7 +62,11 @@ public final class ListOffsetsJson {
         for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
             JsonFieldReader fields = JsonFieldReader.of(
                     "partitions[" + entries.size() + "]", node, List.of("topic_name", "partition_id", "timestamp"));
-            String topicName = fields.required("topic_name", fields.text("topic_name"));
+            String topicName =
+                    fields.required("topic_name", fields.text("topic_name").or(() -> topicOfPath));
+            if (!topicOfPath.orElse(topicName).equals(topicName)) {
+                throw fields.invalid("topic_name", "is not the topic of the path: leave it out");
+            }
             int partition = fields.required(
                             "partition_id", fields.number("partition_id", Integer.MIN_VALUE, Integer.MAX_VALUE))
                     .intValue();

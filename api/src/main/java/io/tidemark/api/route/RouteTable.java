@@ -133,6 +133,8 @@ public final class RouteTable {
                     .with(LARGE),
             onBothHosts("GET", PARTITION + "/offset", LOOKUP, "getPartitionOffset", DESCRIBE_TOPIC)
                     .query("offset_type", "timestamp", "isolation_level", "include_timestamps"),
+            onBothHosts("POST", TOPIC + "/offsets:list", LOOKUP, "listTopicOffsets", DESCRIBE_TOPIC)
+                    .body(JSON),
             onBothHosts("POST", CLUSTER + "/offsets:list", LOOKUP, "listOffsets", CHECKED_BY_HANDLER)
                     .body(JSON),
             onBothHosts("POST", CLUSTER + "/producers", TRANSACTIONS, "initProducer", CHECKED_BY_HANDLER)

@@ -129,6 +129,30 @@ abstract class OffsetLookupHandlerTest {
     }
 
     @Test
+    void listBelowATopicGivesTheAnswersOfTheListForAllTopics() {
+        String body = """
+            {"partitions":[{%1$s"partition_id":1,"timestamp":2000},{%1$s"partition_id":0,"timestamp":-1},
+                           {"topic_name":"orders","partition_id":5,"timestamp":-1}]}""";
+
+        JsonNode answer =
+                api.post(TOPICS + "/orders/offsets:list", body.formatted("")).json();
+
+        assertThat(answer.findValuesAsText("offset")).containsExactly("1", "0", "-1");
+        assertThat(answer)
+                .isEqualTo(api.post("/v3/clusters/test/offsets:list", body.formatted("\"topic_name\":\"orders\","))
+                        .json());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, orders, 400", "orders, ORDERS, 400", "none, none, 404"})
+    void listBelowATopicRefusesOtherAndUnknownTopics(String ofPath, String ofBody, int status) {
+        String body = "{\"partitions\":[{\"topic_name\":\"" + ofBody + "\",\"partition_id\":1,\"timestamp\":-1}]}";
+
+        assertThat(api.post(TOPICS + "/" + ofPath + "/offsets:list", body).status())
+                .isEqualTo(status);
+    }
+
+    @Test
     void listOffsetsFindsOffsetsForSeveralTimestampsInOnePartition() {
         JsonNode data = api.post("/v3/clusters/test/offsets:list", """
             {"partitions":[{"topic_name":"orders","partition_id":1,"timestamp":-1},

@@ -152,10 +152,10 @@ final class GroupSeekCommand implements Runnable {
                 .isPresent()) {
             groups.listing.summarize("The group has members. They must stop before it can move.");
         }
-        return ranges.stream()
-                .collect(Collectors.toMap(
-                        PartitionRange::partition,
-                        range -> time.isPresent() ? range.offsetAt(api, time.get()) : targetOffset(range, before)));
+        return time.isPresent()
+                ? PartitionRange.offsetsAt(api, topic, ranges, time.get())
+                : ranges.stream()
+                        .collect(Collectors.toMap(PartitionRange::partition, range -> targetOffset(range, before)));
     }
 
     /** The request never names a distance, so it can be repeated if its answer is lost. */

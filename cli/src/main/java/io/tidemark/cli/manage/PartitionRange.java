@@ -1,10 +1,15 @@
 package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,13 +65,48 @@ record PartitionRange(String topic, int partition, long start, long end) {
         return offset;
     }
 
-    /** Returns the offset of the first record at or after the time, or the end if there is none. */
-    long offsetAt(ApiClient api, Instant time) {
-        long offset = api.json(ApiCall.get(
+    /** Returns for each partition the offset of the first record at or after the time, or the end if there is none. */
+    static Map<Integer, Long> offsetsAt(ApiClient api, String topic, List<PartitionRange> ranges, Instant time) {
+        // In a list, a negative time would have a special meaning, such as "latest".
+        Map<Integer, Long> found =
+                time.isBefore(Instant.EPOCH) ? new HashMap<>() : lookUpTogether(api, topic, ranges, time);
+        for (PartitionRange range : ranges) {
+            long offset = found.computeIfAbsent(range.partition, missing -> range.lookUp(api, time));
+            found.put(range.partition, offset < 0 ? range.end : range.nearest(offset));
+        }
+        return found;
+    }
+
+    /** Leaves out what is refused. A request for one partition then gives the offset, or the exact error. */
+    private static Map<Integer, Long> lookUpTogether(
+            ApiClient api, String topic, List<PartitionRange> ranges, Instant time) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        ArrayNode asked = body.putArray("partitions");
+        ranges.forEach(
+                range -> asked.addObject().put("partition_id", range.partition).put("timestamp", time.toEpochMilli()));
+        Map<Integer, Long> found = new HashMap<>();
+        try {
+            api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/offsets:list", body)
+                            .repeatable())
+                    .path("data")
+                    .valueStream()
+                    .filter(answer -> answer.path("kafka_error_code").asInt() == 0)
+                    .forEach(answer -> found.put(
+                            answer.path("partition_id").asInt(),
+                            answer.path("offset").asLong()));
+        } catch (ApiRefusal e) {
+            if (e.status() / 100 != 4) {
+                throw e;
+            }
+        }
+        return found;
+    }
+
+    private long lookUp(ApiClient api, Instant time) {
+        return api.json(ApiCall.get(
                         ApiCall.topicPath(topic) + "/partitions/" + partition + "/offset",
                         Map.of("offset_type", "timestamp", "timestamp", time.toString())))
                 .path("offset")
                 .asLong();
-        return offset < 0 ? end : nearest(offset);
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.cli.input.TypedTimes;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,10 +100,11 @@ final class TrimCommand implements Runnable {
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
         offset.filter(typed -> typed.isAbsolute() || typed.number() < 0)
                 .ifPresent(any -> PartitionRange.requireOne(ranges, "--before-offset"));
+        Optional<Map<Integer, Long>> atTime = time.map(first -> PartitionRange.offsetsAt(api, topic, ranges, first));
         List<Cut> cuts = ranges.stream()
                 .map(range -> new Cut(
                         range,
-                        time.map(first -> range.offsetAt(api, first))
+                        atTime.map(offsets -> offsets.get(range.partition()))
                                 .orElseGet(() -> firstKept(range, offset.orElseThrow()))))
                 .toList();
         long deleted = cuts.stream().mapToLong(Cut::records).sum();

@@ -13,6 +13,7 @@ import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,32 @@ class ManageCommandsIT {
         assertThat(result("groups configure new/one share.delivery.count.limit=1")
                         .err())
                 .contains("from 2 to 10");
+    }
+
+    @Test
+    void trimLooksUpAllPartitionsAtOnceAndSinglyAfterARefusal() throws IOException {
+        run("topics create wide --partitions 6");
+        for (int partition = 0; partition < 6; partition++) {
+            run("write wide tea --partition " + partition);
+        }
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            Function<String, CommandResult> trim = time ->
+                    CommandResult.of("topics", "trim", "wide", "--dry-run", "--before=" + time, "--url=" + proxy.url());
+            CommandResult together = trim.apply("now");
+            int requests = proxy.requests();
+            assertThat(together.out() + together.err()).contains("6 records");
+            assertThat(trim.apply("1971-01-01T00:00:00Z").err()).contains(" 0 records");
+            assertThat(trim.apply("1969-12-31T23:59:59.999Z").status()).isNotZero();
+
+            for (int status : List.of(403, 404)) {
+                proxy.refuse(status, request -> request.contains("offsets:list"));
+                int before = proxy.requests();
+
+                assertThat(trim.apply("now")).isEqualTo(together);
+                assertThat(proxy.requests() - before).as("forwarded requests").isEqualTo(requests - 1 + 6);
+            }
+        }
+        run("topics delete wide --yes");
     }
 
     @Test

@@ -268,20 +268,19 @@ public final class Topic {
         for (int partition = 0; partition < partitions; partition++) {
             request.withArrayProperty("partitions")
                     .addObject()
-                    .put("topic_name", name)
                     .put("partition_id", partition)
                     .put("timestamp", time.toEpochMilli());
         }
         Map<Integer, JsonNode> found = new HashMap<>();
         try {
-            api.json("POST", "/offsets:list", request)
+            api.json("POST", path + "/offsets:list", request)
                     .path("data")
                     .valueStream()
                     .filter(answer -> answer.path("kafka_error_code").asInt() == 0)
                     .forEach(answer -> found.put(answer.path("partition_id").asInt(), answer));
         } catch (TidemarkException e) {
-            // An IAM policy for one topic cannot allow that route.
-            if (e.status() != 403) {
+            // A request for one partition then gives the offset, or the exact error.
+            if (e.status() / 100 != 4) {
                 throw e;
             }
         }

@@ -69,6 +69,7 @@ class CallerPoliciesTest {
             "readRecords",
             "getHistogram",
             "getPartitionOffset",
+            "listTopicOffsets",
             "fetchRecords");
 
     /** Finds the method and the path in an ARN. */

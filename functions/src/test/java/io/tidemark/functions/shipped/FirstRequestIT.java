@@ -139,6 +139,9 @@ class FirstRequestIT {
                 gets(
                         "/partitions/0/offset?offset_type=latest",
                         "/partitions/0/offset?offset_type=timestamp&timestamp=" + (START_MS + 15));
+            case "listTopicOffsets" ->
+                PLACES.stream().map(topic -> post(TOPICS + topic + "/offsets:list", """
+                    {"partitions":[{"partition_id":0,"timestamp":%d}]}""".formatted(START_MS + 15)));
             case "listOffsets" ->
                 PLACES.stream().map(topic -> post(CLUSTER + "/offsets:list", """
                     {"partitions":[{"topic_name":"%s","partition_id":0,"timestamp":%d}]}""".formatted(topic, START_MS + 15)));

@@ -94,6 +94,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             get(T + "/records?contains=a&ignore_case=true", topic(READ)),
             get(T + "/histogram", topic(READ)),
             get(T + "/partitions/0/offset?offset_type=latest", topic(DESCRIBE)),
+            of("POST " + T + "/offsets:list", "{'partitions':[{'partition_id':0,'timestamp':-1}]}", topic(DESCRIBE)),
             of(
                     "POST offsets:list",
                     "{'partitions':[{'topic_name':'$topic','partition_id':0,'timestamp':-1}]}",
