@@ -113,19 +113,18 @@ class LogCostTest {
         InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);
         CallContext context = new CallContext("request", Caller.ANONYMOUS, Duration.ofSeconds(25));
 
-        List<String> logged = IdleInvocationCostTest.logLinesOf(() -> {
-            for (int ms : List.of(30, 999, 1_000)) {
-                runner.run("fetch", context, call -> {
-                    clock.advance(Duration.ofMillis(ms));
-                    return "";
-                });
-            }
-        });
+        for (int ms : List.of(30, 999, 1_000)) {
+            runner.run("fetch", context, call -> {
+                clock.advance(Duration.ofMillis(ms));
+                return "";
+            });
+        }
 
-        assertThat(logged)
-                .satisfiesExactly(
-                        line -> assertThat(line).contains("cold start, elapsedMs=30 "),
-                        line -> assertThat(line).contains("slow call, elapsedMs=1000 "));
+        assertThat(lines)
+                .map(StrictJsonMapper::read)
+                .map(line -> line.path("message").asText() + " " + line.path("Latency") + " "
+                        + line.path("request_id").asText())
+                .containsExactly("cold start 30 request", "slow call 1000 request");
     }
 
     @Test
@@ -193,9 +192,10 @@ class LogCostTest {
                 assertThat(post(handler, PATH, RECORD)).contains("\"offset\":" + i);
             }
         });
-        assertThat(otherLines).singleElement().asString().contains("cold start");
+        assertThat(otherLines).isEmpty();
         // Lambda's request ids are UUIDs.
         int bytes = lines.stream()
+                .filter(line -> !line.contains("\"message\":\"cold start\""))
                 .map(line -> line.replace("\"request\"", '"' + "0".repeat(36) + '"'))
                 .mapToInt(LogCostTest::billedBytes)
                 .sum();

@@ -1,8 +1,10 @@
 package io.tidemark.functions.invocation;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.invocation.InvocationObserver;
+import io.tidemark.api.invocation.JsonLogLine;
 import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.queue.QueueEvent;
 import io.tidemark.queue.QueueName;
@@ -14,16 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
 
 /**
- * Adds the request id and the function name to log lines. Prints the metrics when an invocation ends.
+ * Adds the request id and the function name to log lines. Prints the metrics when an invocation ends. A slow call or
+ * a cold start gets a line also if its metrics are not due.
  *
  * <p>Requires one invocation at a time, as on Lambda. Otherwise the metrics of concurrent invocations get mixed.
  */
 public final class InvocationLogger implements InvocationObserver, QueueEvent.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(InvocationLogger.class);
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     private final Clock clock;
@@ -38,7 +40,7 @@ public final class InvocationLogger implements InvocationObserver, QueueEvent.Li
      * Creates a logger for the invocations of a Lambda function.
      *
      * @param metrics formats the metrics; empty turns metrics off
-     * @param output receives the lines of metrics, at most one for each invocation
+     * @param output receives these lines, at most one for each invocation
      */
     public InvocationLogger(
             Clock clock,
@@ -76,24 +78,28 @@ public final class InvocationLogger implements InvocationObserver, QueueEvent.Li
         invocation.add(InvocationMetric.OBJECT_READS, used.objectReads().gets());
         invocation.add(InvocationMetric.OBJECT_WRITES, used.objectWrites().puts());
         ofQueues.forEach(invocation::add);
-        metrics.filter(line -> line.isDue(invocation))
-                .ifPresent(line -> output.accept(line.of(invocation, elapsed, clock.instant())));
-        logIfSlowOrCold(invocation, elapsed);
+        Optional<MetricLogLine> due = metrics.filter(line -> line.isDue(invocation));
+        if (due.isPresent()) {
+            output.accept(due.get().of(invocation, elapsed, clock.instant()));
+        } else if (!invocation.isIdle() && (invocation.coldStart() || elapsed.compareTo(SLOW) >= 0)) {
+            output.accept(lineOfSlowOrColdCall(invocation, elapsed));
+        }
         log.ended();
     }
 
-    /** By default, a call that succeeds has no other line in the function's log. Nobody waits for an idle call. */
-    private static void logIfSlowOrCold(FunctionInvocation invocation, Duration elapsed) {
-        if (!invocation.isIdle() && (invocation.coldStart() || elapsed.compareTo(SLOW) >= 0)) {
-            LOG.info(
-                    "{}, elapsedMs={} readUnits={} writeUnits={} conflicts={} objectReads={} objectWrites={}",
-                    invocation.coldStart() ? "cold start" : "slow call",
-                    elapsed.toMillis(),
-                    invocation.count(InvocationMetric.READ_UNITS),
-                    invocation.count(InvocationMetric.WRITE_UNITS),
-                    invocation.count(InvocationMetric.CONFLICTS),
-                    invocation.count(InvocationMetric.OBJECT_READS),
-                    invocation.count(InvocationMetric.OBJECT_WRITES));
+    /** It has the names of the line of metrics, so that one query finds both. */
+    private String lineOfSlowOrColdCall(FunctionInvocation invocation, Duration elapsed) {
+        LogRecord logged = new LogRecord(Level.INFO, invocation.coldStart() ? "cold start" : "slow call");
+        logged.setLoggerName(InvocationLogger.class.getName());
+        logged.setInstant(clock.instant());
+        ObjectNode line = JsonLogLine.of(logged, logged.getMessage());
+        JsonLogLine.putSubject(line, invocation);
+        for (InvocationMetric metric : InvocationMetric.values()) {
+            if (invocation.count(metric) != 0) {
+                line.put(metric.fieldName(), invocation.count(metric));
+            }
         }
+        return line.put(InvocationMetric.LATENCY.fieldName(), elapsed.toMillis())
+                .toString();
     }
 }
