@@ -282,7 +282,8 @@ class Topic:
 
     def offsets_at(self, time: Time) -> dict[int, int | None]:
         """Returns for each partition the first offset at or after the time, or None if it has none."""
-        ms = time_ms(time)
+        moment = for_api(time)
+        ms = time_ms(moment)
         partitions = range(self._http.json("GET", self._path)["partitions_count"])
         try:
             lookups = [{"partition_id": each, "timestamp": ms} for each in partitions]
@@ -294,7 +295,7 @@ class Topic:
                 raise
             found = []
         offsets = {each["partition_id"]: each["offset"] for each in found if not each["kafka_error_code"]}
-        query = f"offset_type=timestamp&isolation_level=read_committed&timestamp={segment(str(for_api(ms)))}"
+        query = f"offset_type=timestamp&isolation_level=read_committed&timestamp={segment(str(moment))}"
         for each in set(partitions) - offsets.keys():
             offsets[each] = self._http.json("GET", f"{self._path}/partitions/{each}/offset?{query}")["offset"]
         return {each: None if offsets[each] < 0 else offsets[each] for each in partitions}
