@@ -66,7 +66,7 @@ final class LongReaderWaitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BLOCKS_OF_A_SEGMENT, 46", "SMALL_SEGMENTS, 13", "UNMERGED_BATCHES, 11"})
+    @CsvSource({"BLOCKS_OF_A_SEGMENT, 47", "SMALL_SEGMENTS, 14", "UNMERGED_BATCHES, 12"})
     void subscriptionCatchesUp(Shape shape, int roundTrips) {
         TimedLog log = shape.log();
         value(log.process()
@@ -105,7 +105,7 @@ final class LongReaderWaitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BLOCKS_OF_A_SEGMENT, 83", "SMALL_SEGMENTS, 28", "UNMERGED_BATCHES, 26"})
+    @CsvSource({"BLOCKS_OF_A_SEGMENT, 84", "SMALL_SEGMENTS, 29", "UNMERGED_BATCHES, 27"})
     void queueCatchesUp(Shape shape, int roundTrips) {
         TimedLog log = shape.log();
         QueueName queue = new QueueName(log.topic().name(), new GroupId("all"));
@@ -162,8 +162,9 @@ final class LongReaderWaitsTest {
             }
         });
 
-        // A receive waits twice by itself. A fetch for each of the 40 blocks would add 80 waits.
-        assertThat(cost.roundTrips() - 2 * 80).isLessThanOrEqualTo(31);
+        // A receive waits twice by itself, and a new process once for the layout. A fetch for each of the 40 blocks
+        // would add 80 waits.
+        assertThat(cost.roundTrips() - 2 * 80 - 1).isLessThanOrEqualTo(31);
     }
 
     private static ConditionalWriteOutcome writeUnlessPresent(Tidemark process, TimedLog log, String key) {

@@ -14,11 +14,14 @@ import io.tidemark.layout.BatchReference.Run;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.RecordSummary;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,7 +76,14 @@ final class RunReadingTest {
         log.swept();
         assertSameAnswers(singles, random);
 
-        log.mergeAll();
+        // A trim would cut the deleted records off the first batch.
+        log.passes(Duration.ofHours(25));
+        log.maintain(
+                StoreInterceptor.NONE,
+                new MaintenanceRequest(
+                        Duration.ofMinutes(10),
+                        Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE),
+                        Set.of(log.topic.name())));
         assertThat(log.segments()).isNotEmpty();
         assertSameAnswers(singles, random);
     }

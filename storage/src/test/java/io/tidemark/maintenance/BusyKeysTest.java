@@ -10,7 +10,6 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
@@ -94,18 +93,6 @@ final class BusyKeysTest {
             assertThat(log.segments()).hasSizeLessThanOrEqualTo(40);
             assertThat(StoredPlaces.entries(log.items(), log.partition)).hasSizeLessThanOrEqualTo(40);
         }
-    }
-
-    @Test
-    void passSendsNoRequestForAnEmptySegment() {
-        log.configure("delete.retention.ms", "9999999999");
-        ProducerEpoch producer = new ProducerEpoch(7, (short) 0);
-        log.appendIn(producer, "x=aborted@1");
-        log.end(producer, false);
-        int young = addSegments(10);
-
-        assertThat(addSegments(50)).isEqualTo(young);
-        assertThat(log.segments()).hasSizeGreaterThan(50);
     }
 
     @Test

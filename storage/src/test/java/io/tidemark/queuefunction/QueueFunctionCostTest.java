@@ -135,6 +135,8 @@ final class QueueFunctionCostTest {
         env.seconds(1);
 
         assertThat(env.calls).hasSize(100);
-        assertThat(env.faults.count()).as("all requests of the run").isEqualTo(92);
+        assertThat(env.faults.count())
+                .as("all requests of the run, with the layout")
+                .isEqualTo(93);
     }
 }
