@@ -457,7 +457,8 @@ paths:
         generated client can read. With more, such a client fails after the records are stored.
 
         The body is one record, or up to 5,000 records as JSON objects that follow one another, or as an array. Status
-        200 does not mean that they are stored: check the `error_code` of each report.
+        200 means that at least one is stored: check the `error_code` of each report. If none is stored, the reports come
+        with the status of their error.
 
         The records for one partition become one batch, in their order. If they exceed the topic's `max.message.bytes`
         (1 MiB by default), they become several. After one of these has failed, the later records of its partition get
@@ -466,12 +467,13 @@ paths:
         MESSAGE_TOO_LARGE, and the message says how many fit.
 
         An invalid record does not affect the others. Nor does one with more than 4,400,000 bytes of key, value and
-        headers, which gets MESSAGE_TOO_LARGE. But with an idempotency key or a producer id, all records for its
-        partition are rejected, so that you can correct the record and send the request again.
+        headers, which gets MESSAGE_TOO_LARGE. But with an idempotency key, nothing is stored, and the other records get
+        OPERATION_NOT_ATTEMPTED. Correct the record or leave it out, and send the request again with the same key. With a
+        producer id, nothing is stored either.
 
         If nothing was stored for a temporary reason, the whole request returns 503 with `Retry-After`: send it again.
         With an idempotency key or a producer id, this is so if any record failed for a temporary reason. If it is
-        unknown whether a record was stored, its report has the error REQUEST_TIMED_OUT.
+        unknown whether a record was stored, its report has the error REQUEST_TIMED_OUT, whose status is 504.
 
         The fields of the producer (`producer_id` and so on) are in the first object or in headers.
       parameters:
@@ -493,14 +495,14 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/RecordReport"
-        "400": {$ref: "#/components/responses/BadRequest"}
+        "400": {$ref: "#/components/responses/RecordsRefused"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NotFound"}
-        "413": {$ref: "#/components/responses/TooLarge"}
+        "403": {$ref: "#/components/responses/RecordsRefused"}
+        "404": {$ref: "#/components/responses/RecordsRefused"}
+        "413": {$ref: "#/components/responses/RecordsRefused"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
-        "422": {$ref: "#/components/responses/Unprocessable"}
-        default: {$ref: "#/components/responses/Error"}
+        "422": {$ref: "#/components/responses/RecordsRefused"}
+        default: {$ref: "#/components/responses/RecordsRefused"}
     get:
       operationId: listRecords
       tags: [fetch]
@@ -730,17 +732,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/EntryReports"
-        "400": {$ref: "#/components/responses/BadRequest"}
+        "400": {$ref: "#/components/responses/EntriesRefused"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NotFound"}
-        "409": {$ref: "#/components/responses/ConditionRefused"}
+        "403": {$ref: "#/components/responses/EntriesRefused"}
+        "404": {$ref: "#/components/responses/EntriesRefused"}
+        "409": {$ref: "#/components/responses/EntriesRefused"}
         "412": {$ref: "#/components/responses/ConditionRefused"}
-        "413": {$ref: "#/components/responses/TooLarge"}
+        "413": {$ref: "#/components/responses/EntriesRefused"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         "416": {$ref: "#/components/responses/ConditionRefused"}
-        "422": {$ref: "#/components/responses/Unprocessable"}
-        default: {$ref: "#/components/responses/Error"}
+        "422": {$ref: "#/components/responses/EntriesRefused"}
+        default: {$ref: "#/components/responses/EntriesRefused"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/values:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -3130,7 +3132,7 @@ components:
         Makes the request safe to repeat: choose a new key for each request, such as a UUID, and send the same key when
         you repeat it. For 24 hours, a request with the same key for the same topic appends nothing and returns the
         first offsets, with `repeated: true`. A record whose key, value or headers differ from the stored one also gets
-        a `warning`. A request with another number of records is refused. Each partition knows only its own keys.
+        a `warning`, and is not stored. A request with another number of records is refused. Each partition knows only its own keys.
         If only some partitions were written, the repeated request writes the others.
         After partitions were added to the topic, a repeated record may go to another partition and be written
         twice. The key cannot be combined with a producer id. On a server with logins, each user has their own keys,
@@ -3335,6 +3337,22 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/Problem"
+    RecordsRefused:
+      description: an error of the whole request, or the reports of a request that has stored no record
+      content:
+        application/json:
+          schema:
+            anyOf:
+              - $ref: "#/components/schemas/Problem"
+              - $ref: "#/components/schemas/RecordReport"
+    EntriesRefused:
+      description: an error of the whole request, or the reports of a request that has stored no record
+      content:
+        application/json:
+          schema:
+            anyOf:
+              - $ref: "#/components/schemas/Problem"
+              - $ref: "#/components/schemas/EntryReports"
     ConditionRefused:
       description: nothing was stored because of the condition; the description of the operation lists the codes
       content:

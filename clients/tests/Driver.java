@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -117,6 +118,15 @@ public class Driver {
             case "read", "follow" -> {
                 return read(topic, job);
             }
+            case "loop_twice" -> {
+                Records records = topic.read(queryOf(Query.all(), job));
+                return Stream.of(job.path("take").asLong(Long.MAX_VALUE), Long.MAX_VALUE)
+                        .map(take -> records.stream()
+                                .limit(take)
+                                .map(record -> record.text().orElseThrow())
+                                .toList())
+                        .toList();
+            }
             case "splits" -> {
                 Splits splits = topic.splits(queryOf(Query.all(), job));
                 return Map.of("max_parallel", splits.maxParallel(), "texts", splits, "held_back", splits.heldBack());
@@ -158,7 +168,7 @@ public class Driver {
             }
             case "work" -> {
                 Queue queue = topic.queue(job.get("group").asText());
-                work(job.has("letters") ? queue.deadLetters() : queue, job, topic.producer(Duration.ofMinutes(10)));
+                return work(job.has("letters") ? queue.deadLetters() : queue, job, topic.producer(Duration.ofMinutes(10)));
             }
             case "make_event" -> {
                 return TopicRecord.event(recordsOf(job).toArray());
@@ -189,12 +199,12 @@ public class Driver {
         for (Map.Entry<String, JsonNode> option : job.path("query").properties()) {
             JsonNode value = option.getValue();
             query = switch (option.getKey()) {
-                case "start" -> query.start(value.asText());
-                case "end" -> query.end(value.asText());
-                case "search" -> query.search(value.asText());
-                case "key" -> query.key(value.asText());
+                case "start" -> query.start(value.textValue());
+                case "end" -> query.end(value.textValue());
+                case "search" -> query.search(value.textValue());
+                case "key" -> query.key(value.textValue());
                 case "exact_key" -> query.exactKey(value.isTextual() ? value.asText() : untagged(value));
-                case "filters" -> query.filters(value.toString());
+                case "filters" -> query.filters(value.isNull() ? null : value.toString());
                 case "decimal_mark" -> query.decimalMark(value.asText());
                 case "partition" -> query.partition(value.asInt());
                 case "newest_first" -> query.newestFirst();
@@ -203,7 +213,7 @@ public class Driver {
                 case "max_wait_ms" -> query.maxWait(Duration.ofMillis(value.asLong()));
                 case "keep_trying" -> query.keepTrying();
                 case "parallel" -> query.parallel(value.asInt());
-                case "split" -> query.split(value.asText());
+                case "split" -> query.split(value.textValue());
                 default -> query.cursor(value.textValue());
             };
         }
@@ -226,8 +236,9 @@ public class Driver {
         }
     }
 
-    private static void work(Queue queue, JsonNode job, Producer producer) {
+    private static Object work(Queue queue, JsonNode job, Producer producer) {
         AtomicInteger calls = new AtomicInteger();
+        List<Object> seen = new CopyOnWriteArrayList<>();
         if (job.has("handler_timeout_ms")) {
             queue.handlerTimeout(Duration.ofMillis(job.get("handler_timeout_ms").asLong()));
         }
@@ -236,6 +247,7 @@ public class Driver {
                 .maxWait(Duration.ofMillis(job.path("max_wait_ms").asLong()))
                 .work(record -> {
                     note("begin", record, job);
+                    seen.add(shown(record, job));
                     if (record.text().orElseThrow().equals("hang") && record.deliveryCount().orElseThrow() == 1) {
                         new CompletableFuture<>().join(); // ignores an interrupt
                     }
@@ -247,8 +259,12 @@ public class Driver {
                     if (calls.incrementAndGet() == job.path("stop_after").asInt()) {
                         queue.stop();
                     }
+                    if (job.has("rejects")) {
+                        throw new RejectException("it is refused");
+                    }
                     handle(record);
                 });
+        return job.has("with_records") ? seen : null;
     }
 
     private static synchronized void note(String event, TopicRecord record, JsonNode job) throws IOException {

@@ -18,7 +18,7 @@ from collections import Counter
 import model
 import rig
 from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, THROTTLE, Tunnel, unreliable
-from rig import COMMANDS, DRIVERS, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
+from rig import COMMANDS, DRIVERS, HOST, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
 
 tearDownModule = rig.tearDownModule
 Model = model.Model
@@ -27,8 +27,10 @@ ALL_BYTES = bytes(range(256))
 HEADERS = [["tag", text("a")], ["tag", binary(b"\xff")], ["empty", text("")], ["none", None], ["größe", text("🍵")]]
 STORED_HEADERS = [["tag", "YQ=="], ["tag", "/w=="], ["empty", ""], ["none", None], ["größe", base64("🍵")]]
 TEXTS = ["", "🍵 tea", "42", "null", '"quoted"', "\ufeffwith a mark", "\0\n\u2028\\", '{"a": 1}', "x" * 1_000_000]
+JSON_TEXTS = ["1.10", "null", " 12", "true\n", '"a"', '{"a": 1}', "[]", "-1e3", "9" * 5000]
 # It asks for a pause beyond any timeout, so the request ends at once.
 AWAY = (503, {"error_code": 50300, "message": "Away."}, {"Retry-After": "3600"})
+WRONG_CLOCK = {"key": text("k7"), "value": text("wrong"), "time": "2136-01-01T00:00:00Z"}
 FORBIDDEN = (403, {"message": "Forbidden"}, {})
 
 
@@ -130,6 +132,34 @@ class Writing(Case):
 
         self.assertEqual(self.fails("403", "write", record={"value": text("a")})["unknown"], [0])
 
+    def test_error_of_the_whole_request_after_a_lost_reply_is_not_taken_for_a_report(self):
+        self.create()
+        for status, more in (400, {}), (403, {"kafka_error": "TOPIC_AUTHORIZATION_FAILED"}), (404, {}):
+            self.proxy.fate = first(LOSE_REPLY, (status, {"error_code": status * 100, "message": "No.", **more}, {}))
+
+            self.assertEqual(self.fails("No", "write", record={"value": text("a")})["unknown"], [0])
+
+    def test_report_after_a_lost_reply_decides(self):
+        self.create()
+        self.proxy.fate = first(LOSE_REPLY)
+
+        self.assertEqual(self.fails("timestamp", "write", record=WRONG_CLOCK)["refused"], [0])
+
+    def test_call_without_a_key_says_to_write_only_the_rest(self):
+        self.create()
+        records = [keyed("a"), WRONG_CLOCK, keyed("b")]
+
+        answer = self.fails(
+            "leave out record 1, and write only the records that are not stored.$", "write_all", records=records
+        )
+
+        self.assertEqual((answer["stored"], answer["refused"]), ([0], [1, 2]))
+
+    @only_on("server", "functions")
+    def test_any_route_names_the_cause_of_a_write_that_stores_nothing(self):
+        for route, body in ("records", [{}, {}]), ("records:batch", {"entries": [{"id": "a"}]}):
+            self.fails("^There is no topic", "request", method="POST", path=f"/topics/{self.topic}/{route}", body=body)
+
     def test_write_without_a_key_is_repeated_only_if_it_had_no_effect(self):
         self.create()
         self.proxy.fate = first((503, {"error_code": 50300}, {}), (429, {}, {"Retry-After": "1"}), LOSE_REPLY)
@@ -168,16 +198,55 @@ class Writing(Case):
 
     def test_create_warns_of_each_given_setting_that_differs(self):
         spelled = {"cleanup.policy": "compact, delete", "preallocate": "True", "min.cleanable.dirty.ratio": "0.250"}
+        spelled["retention.ms"] = "604800000"
         self.do("create", partitions=3, configs=spelled)
 
-        for same in {}, {"partitions": 3, "retention": "7d"}, {"configs": spelled}:
+        for same in {}, {"partitions": 3}, {"configs": spelled}:
             self.assertEqual(self.warnings("create", **same), "")
         self.assertIn(
-            "partitions is 3, not 1; retention.ms is 604800000, not -1.",
-            self.warnings("create", partitions=1, retention="forever"),
+            "partitions is 3, not 1; retention.ms is 604800000, not 1000.",
+            self.warnings("create", partitions=1, configs={**spelled, "retention.ms": "1000"}),
         )
         self.proxy.fate = lambda request: FORBIDDEN if request.path.endswith("/configs") else PASS
         self.assertIn("cannot be compared", self.warnings("create", retention="forever"))
+
+    def test_create_fails_only_if_the_topic_keeps_less_than_is_asked_for(self):
+        week, compact = {"retention.ms": "604800000"}, {"cleanup.policy": "compact"}
+        capped = {"retention.ms": "-1", "retention.bytes": "9000"}
+        for found, asked, less in (
+            (week, {"retention": "forever"}, "retention.ms is 604800000"),
+            (week, {"retention": "8d"}, "retention.ms is 604800000"),
+            (week, {"configs": {"retention.ms": "-1"}}, "retention.ms is 604800000"),
+            (week, {"configs": compact}, "retention.ms is 604800000"),
+            (capped, {"retention": "forever"}, "retention.bytes is 9000"),
+            (capped, {"configs": {"retention.bytes": "9001"}}, "retention.bytes is 9000"),
+            (week | compact, {"retention": "forever"}, "cleanup.policy is compact"),
+            (week, {}, None),
+            (week, {"retention": "7d"}, None),
+            (week, {"retention": "1d"}, None),
+            (week, {"configs": {"retention.bytes": "9000"}}, None),
+            (capped, {"configs": capped}, None),
+            ({"retention.ms": "-1"}, {"retention": "30d"}, None),
+            (week | compact, {"configs": {"retention.ms": "-1"} | compact}, None),
+        ):
+            self.topic += "2"
+            self.do("create", partitions=1, configs=found)
+
+            if less:
+                self.fails(f"keeps less than create asks for: {less}\\.", "create", **asked)
+            else:
+                self.do("create", **asked)
+
+    def test_create_that_cannot_look_at_the_retention_in_an_outage_fails(self):
+        self.create()
+        self.proxy.fate = lambda request: AWAY if request.path.endswith("/configs") else PASS
+
+        self.fails("Away", "create", retention="forever")
+
+    def test_create_without_a_retention_sends_none(self):
+        self.do("create", partitions=1)
+
+        self.assertEqual(json.loads(self.proxy.requests[0].body)["configs"], [])
 
 
 class OwnKey(Case):
@@ -218,6 +287,51 @@ class OwnKey(Case):
             self.assertTrue(len(calls[0]) > 2 and calls[0] == calls[1], limit)
             self.assertEqual(len(self.texts()), count)
 
+    def readings(self, count, size=1):
+        return [keyed(f"k{n % 50}", str(n).ljust(size, "x")) for n in range(count)]
+
+    @only_on("server", "functions")
+    def test_call_without_the_reading_that_has_a_wrong_clock_stores_each_other_once(self):
+        for count, place, limit in (100, 37, 1 << 20), (100, 0, 1 << 20), (100, 90, 1000), (10_100, 5037, 1 << 20):
+            self.topic += "-2"
+            self.create(partitions=4, max_message_bytes=limit)
+            good = self.readings(count, size=40)
+
+            answer = self.write_job(records=[*good[:place], WRONG_CLOCK, *good[place:]])
+
+            self.assertRegex(answer["error"], f"timestamp.* Mend or leave out record {place}, and [^.]* key.$")
+            self.assertEqual(answer["stored"], list(range(place // 5000 * 5000)))
+            self.assertEqual(self.write_job(records=good), {"result": count})
+            self.assert_all_stored(count)
+
+    def test_way_that_an_error_names_stores_each_good_record_once(self):
+        good = self.readings(100)
+        too_large, lost = keyed("k7", "x" * 1_100_000), keyed("k7", partition=9)
+        for bad, place in itertools.product([WRONG_CLOCK, too_large, lost, {"value": text("\ud83c")}], [1, 37]):
+            self.topic += "2"
+            self.create(partitions=4)
+            records = [*good[:place], bad, *good[place:]]
+
+            answer = self.write_job(records=records)
+
+            (way,) = re.findall("the same key|a new key|another key", answer["error"])
+            rest = [each for n, each in enumerate(records) if each is not bad and n not in answer["stored"]]
+            job = {"records": good, "idempotency_key": "job"} if way == "the same key" else {"records": rest}
+            self.do("write_all", **job)
+            self.assert_all_stored(100)
+
+    def test_call_with_other_records_names_one_way_on(self):
+        self.create(partitions=4)
+        good = self.readings(100)
+        self.write_job(records=good[:60])
+
+        for other in good, good[40:], [*good[:59], WRONG_CLOCK]:
+            answer = self.write_job(records=other)
+
+            self.assertEqual(re.findall("same key|new key|another key", answer["error"]), ["new key"], answer["error"])
+            self.assertIn("Read the topic, and write only the records that it lacks", answer["error"])
+            self.assertEqual(answer["refused"], [])
+
     def test_call_after_the_schema_is_extended_stores_each_record_once(self):
         self.create()
         self.register({"name": "n", "type": "int"})
@@ -234,7 +348,7 @@ class OwnKey(Case):
         self.create(partitions=2, max_message_bytes=2000)
         values = ["a", "b", "c" * 3000, "d", "e"]
         records = [{"value": text(value), "partition": int(value == "e")} for value in values]
-        self.assertEqual(self.write_job(records=records)["stored"], [4])
+        self.assertEqual(self.write_job(records=records)["stored"], [4] if HOST == "release" else [])
 
         self.configure("max.message.bytes", 9000)
 
@@ -380,7 +494,7 @@ class ScrollBack(Case):
             query = {"newest_first": True, "cursor": cursor}
             for do in "read", "follow":
                 self.fails("goes backwards", do, take=1, query={"cursor": cursor})
-            self.fails("not for this key", "read", query={**query, "key": "b"})
+            self.fails("differs in: key", "read", query={**query, "key": "b"})
             self.fails("has not seen the newest", "write_unless", query=query, record=keyed("a"))
 
     @only_on("server")
@@ -442,7 +556,8 @@ class Conditions(Case):
         for query in {"key": "a"}, {"partition": 1}, {"key": "a", "newest_first": True, "limit": 1}:
             job = {"query": query, "meanwhile": [keyed("a")], "loops_again": True, "record": keyed("a")}
 
-            self.assertTrue(self.fails("1 refused", "write_unless", **job)["conflict"])
+            self.fails("1 refused" if self.language == "java" else "one loop", "write_unless", **job)
+        self.assertEqual(len(self.conditional_writes()), 3 if self.language == "java" else 0)
 
     def test_first_record_of_a_key_is_written_once(self):
         self.fails("1 refused", "write_unless", query={"key": "new"}, meanwhile=[keyed("new")], record=keyed("new"))
@@ -604,29 +719,63 @@ class Values(Case):
 
             self.assertTrue([plain(record["value"]) for record in found] == [*map(plain, values)], form)
 
-    def test_auto_form_keeps_the_bytes_and_reads_json_then_text(self):
-        written = [*map(text, TEXTS), binary(ALL_BYTES), text("NaN"), text("{cut"), text("1 2"), None]
+    def test_auto_form_keeps_the_bytes_and_reads_what_was_written(self):
+        written = [*map(text, TEXTS), binary(ALL_BYTES), text("NaN"), text("{cut"), text("1 2"), as_json(42), None]
         found = self.round_trip(written, "auto")
 
-        stored = [*map(base64, TEXTS), base64(ALL_BYTES), base64("NaN"), base64("{cut"), base64("1 2"), None]
+        stored = [*map(base64, [*TEXTS, ALL_BYTES, "NaN", "{cut", "1 2", "42"]), None]
         self.assertTrue([record["bytes"] for record in found] == stored)
-        written[2:5] = as_json(42), None, text("quoted")
-        written[7] = as_json({"a": 1})
         self.assertTrue([plain(record["value"]) for record in found] == [*map(plain, written)])
 
-    def test_text_that_a_read_would_parse_gives_one_warning(self):
-        harmless = [
-            *(keyed("12", each) for each in ("tea", "", "012", "1.2.3", "[INFO]", "NaN")),
-            {"value": as_json(12)},
-        ]
-        for value, do in zip([" 12", "1.10", "null\n", '"a"', "{}", "-1e3"], itertools.cycle(["write_all", "produce"])):
+    def test_bytes_that_are_json_are_read_as_json(self):
+        (found,) = self.round_trip([binary('{"a": 1}')], "auto")
+
+        self.assertEqual(plain(found["value"]), {"json": {"a": 1}})
+
+    def assert_are_json_texts(self, found):
+        self.assertEqual([record["value"] for record in found], [*map(text, JSON_TEXTS)])
+
+    def test_text_that_is_valid_json_comes_back_in_each_client_after_each_way_to_write(self):
+        records = [keyed("k", each, headers=HEADERS) for each in JSON_TEXTS]
+        for do, job in (
+            ("write_all", {}),
+            ("write_all", {"form": "text"}),
+            ("produce", {}),
+            ("write_unless", {"version": -1}),
+        ):
             self.topic += "-2"
             self.create()
-            records = 2 * [{"value": text(value)}]
 
-            self.assertEqual(self.warnings(do, records=harmless) + self.warnings(do, form="text", records=records), "")
-            self.assertEqual(len(re.findall("(?i)valid JSON.*form.*text", self.warnings(do, records=records))), 1)
-            self.assertEqual(self.warnings(do, records=records), "")
+            self.assertEqual(self.warnings(do, records=records, **job), "")
+
+            for language in LANGUAGES:
+                found = self.do("read", language=language)
+                self.assert_are_json_texts(found)
+                self.assertEqual([record["headers"] for record in found], len(found) * [STORED_HEADERS])
+
+    def test_only_such_a_text_gets_a_header_and_a_reader_can_still_ask_for_its_json(self):
+        others = [*map(text, ["tea", "", "012", "1.2.3", "[INFO]", "[NaN]"]), as_json(12), binary("12"), None]
+        self.round_trip([text("[1.10]"), *others], "auto")
+
+        stored = self.directly("GET", f"/topics/{self.topic}/records")["data"]
+
+        self.assertEqual(
+            [each["headers"] for each in stored], [[{"name": "__text", "value": "", "text": ""}]] + len(others) * [[]]
+        )
+        self.assertEqual(plain(self.do("read", form="json", take=1)[0]["value"]), {"json": [1.1]})
+
+    def test_such_a_text_comes_back_from_a_queue_its_dead_letters_and_a_copy(self):
+        self.create()
+        self.write(*JSON_TEXTS)
+        job = {"group": self.topic, "log": str(self.calls), "stop_after": len(JSON_TEXTS), "with_records": True}
+
+        self.assert_are_json_texts(self.do("work", rejects=True, **job))
+        self.assert_are_json_texts(self.do("work", letters=True, **job))
+        source = self.topic
+        self.topic += "-2"
+        self.create()
+        self.do("copy", topic=source, to=self.topic)
+        self.assert_are_json_texts(self.do("read"))
 
     def test_value_that_lacks_the_fixed_form_is_an_error_with_its_offset(self):
         self.round_trip([text("tea"), binary(b"\xff")], "auto")
@@ -814,7 +963,62 @@ class Reading(Case):
             cursor = self.do("follow", take=1, query=own)[0]["cursor"]
 
             for do, other in itertools.product(["read", "follow"], [each for each in queries[1:] if each != own]):
-                self.fails("not for this key", do, take=1, query={**other, "cursor": cursor})
+                self.fails("differs in: (exact_?)?[kK]ey", do, take=1, query={**other, "cursor": cursor})
+
+    def test_cursor_of_another_selection_is_refused_also_from_the_last_release(self):
+        self.create(partitions=2)
+        self.do("write_all", records=[keyed("k", "ann bob", partition=n % 2, time=at(30)) for n in range(6)])
+        filters = [{"value": [{"prefix": "a"}]}]
+        queries = [{"search": "ann"}, {"search": "bob"}, {"filters": filters}, {"filters": [{"key": ["k"]}]}]
+        queries += [{"partition": 0}, {"partition": 1}, {"search": "ann", "partition": 0}]
+        queries += [{"filters": filters, "decimal_mark": "comma"}, {"read_committed": False}]
+        for own, language in zip([{}, *queries], itertools.cycle([*LANGUAGES, *(f"old_{each}" for each in LANGUAGES)])):
+            cursor = self.do("follow", language=language, take=1, query=own)[0]["cursor"]
+
+            self.assertEqual(self.texts(query={**own, "cursor": cursor}), self.texts(query=own)[1:])
+            for do, other in itertools.product(["read", "follow"], [each for each in queries if each != own]):
+                self.fails("differs in", do, take=1, query={**other, "cursor": cursor})
+
+    def test_cursor_of_another_fixed_time_is_refused_and_a_moving_one_goes_on(self):
+        self.create()
+        self.write(*"abc")
+        for language in self.language, f"old_{self.language}":
+            fixed, moving = (
+                self.do("follow", language=language, take=1, query={"start": each})[0]["cursor"]
+                for each in (at(0), "-1h")
+            )
+            back = {"newest_first": True, "end": "2100-01-01"}
+            back["cursor"] = self.do("read", language=language, take=1, with_cursor=True, query=back)[1]
+
+            for start, cursor in (at(0), fixed), ("2026-05-20 18:00+02:00", fixed), ("-1h", moving):
+                self.assertEqual(self.texts(query={"start": start, "cursor": cursor}), [*"bc"])
+            self.assertEqual(self.texts("follow", take=1, query={"start": "latest", "cursor": fixed}), ["b"])
+            self.assertEqual((self.texts(query=back), self.texts(query={**back, "end": "now"})), ([*"ba"], [*"ba"]))
+            for do, cursor in itertools.product(["read", "follow"], [fixed, moving]):
+                self.fails("differs in: start", do, take=1, query={"start": at(1), "cursor": cursor})
+            self.fails("differs in: end", "read", query={**back, "end": "2100-01-02"})
+
+    def test_missing_value_selects_nothing_more(self):
+        # An int of Java cannot be null.
+        names = ["start", "search", "key", "exact_key", "filters"] + ["partition"] * (self.language != "java")
+        for do, name in [*itertools.product(["read", "follow", "splits"], names), ("read", "end"), ("read", "split")]:
+            self.fails(f"(?i)^{name.replace('_', '_?')} is (None|null)", do, take=1, query={name: None})
+        self.fails("no list of patterns", "read", query={"filters": []})
+        self.assertEqual(self.proxy.requests, [])
+
+    def test_second_loop_fails_or_in_java_reads_anew(self):
+        self.create()
+        self.write(*"ab")
+        for job, again in (
+            ({}, "ab"),
+            ({"take": 1}, "ab"),
+            ({"take": 1, "query": {"limit": 1}}, "a"),
+            ({"query": {"search": "z"}}, ""),
+        ):
+            if self.language == "java":
+                self.assertEqual(self.do("loop_twice", **job)[1], [*again])
+            else:
+                self.fails("one loop", "loop_twice", **job)
 
     def test_cursor_inside_a_page_that_a_restore_has_shortened_is_refused(self):
         self.create()
@@ -1115,13 +1319,6 @@ class Splits(WithSplits):
         self.assertEqual(self.rows({"split": split, "parallel": 4}), self.rows({"limit": 8}, url=URL))
         self.assertTrue(any("split_bytes" in body for body in self.bodies()[1:]))
 
-    def test_split_that_is_missing_gets_a_warning(self):
-        if self.language == "java":
-            self.skipTest("Java takes no null as a split")
-        self.create()
-
-        self.assertRegex(self.warnings("read", query={"split": None}), "split.* reads the whole topic")
-
     def test_split_gives_no_cursor_and_no_condition(self):
         self.create()
         self.write("a")
@@ -1187,6 +1384,54 @@ class MergedSplits(WithSplits):
 
             self.assertTrue(any(offset % 3 == 2 for _, offset in seen - matches), f"no marker is among {seen}")
         self.assertTrue(any("split_bytes" in body for body in self.bodies()))
+
+
+@only_on("server", "release")
+class WritesOverAnUpgrade(Case):
+    """The clients and the commands of both releases meet the API of both."""
+
+    def test_clients_store_good_records_and_call_no_refused_one_stored(self):
+        good = [keyed(f"k{n % 50}", str(n).ljust(200, "x")) for n in range(100)]
+        bad = WRONG_CLOCK, keyed("k", "wrong" * 2000), keyed("k", "wrong", partition=9)
+        for language, key in itertools.product([f"old_{self.language}", self.language], [True, False, "job"]):
+            self.topic += "-2"
+            job = {"language": language, "idempotency_key": key}
+            self.assertEqual(self.fails(".", "write_all", records=good, **job)["stored"], [])
+            self.create(partitions=2, max_message_bytes=4000)
+            self.assertEqual(self.do("write_all", records=good, **job), 100)
+            self.assert_each_once_and_in_order(self.do("read", brief=True), 100)
+
+            for n, record in enumerate(bad):
+                job["idempotency_key"] = key if isinstance(key, bool) else f"{key}{n}"
+                records = [keyed("a", f"before{n}"), record, keyed("b", f"after{n}")]
+                answer, found = self.fails(".", "write_all", records=records, **job), self.texts()
+
+                self.assertEqual(
+                    answer["stored"], [i for i, each in enumerate(records) if each["value"]["text"] in found]
+                )
+                self.assertIn(1, answer["refused"])
+                job["idempotency_key"] = key if isinstance(key, bool) else f"alone{n}"
+                self.assertEqual(self.fails(".", "write", record=record, **job)["refused"], [0])
+                self.assertEqual(self.fails(".", "write_unless", version=-1, record=record, **job)["refused"], [0])
+            self.assertNotIn("wrong", "".join(self.texts()))
+
+    @unittest.skipUnless(Case.language == LANGUAGES[-1], "it uses no client, so it runs once")
+    def test_commands_store_good_records_and_fail_for_refused_ones(self):
+        def write(command, lines, *options):
+            words = [os.environ[command], "write", self.topic, *options]
+            return subprocess.run(words, input=lines, text=True, capture_output=True, check=False)
+
+        for command in "CASES_OLD_COMMAND", "CASES_COMMAND":
+            self.topic += "-2"
+            self.create(max_message_bytes=2000)
+
+            self.assertEqual(write(command, "a\nb\n").returncode, 0)
+            for options in (), ("--if-end", "2"):
+                refused = write(command, "x" * 3000 + "\nc\n", *options)
+                self.assertEqual((refused.returncode, refused.stdout), (1, ""), refused.stderr)
+            self.assertEqual(self.texts(), [*"ab"])
+        self.topic += "-new"
+        self.assertIn("Created the topic", write("CASES_COMMAND", "a\nb\n").stdout)
 
 
 class Tour(Case):
@@ -1599,6 +1844,7 @@ class Events(Case):
         records = [
             {"value": as_json({"big": 2**60 + 1}), "key": binary(b"\xfe"), "headers": HEADERS[:2], "time": at(0)},
             {"value": None, "time": at(1)},
+            {"value": text("null"), "time": at(2)},
         ]
         self.do("write_all", records=records)
         events = []
@@ -1620,6 +1866,7 @@ class Events(Case):
         self.assertEqual(
             self.do("event", event=events[0]), {"answer": {"batchItemFailures": []}, "seen": self.do("read")}
         )
+        self.assertEqual(self.do("event", event=events[0])["seen"][2]["value"], text("null"))
         made = json.dumps(self.do("make_event", records=records)).replace('"test', f'"{self.topic}')
         self.assertEqual(json.loads(made), events[0])
 

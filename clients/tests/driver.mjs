@@ -66,20 +66,24 @@ function handle(record) {
   if (record.text === "reject") throw new Reject("it is refused");
 }
 
-function work(queue, job, topic) {
+async function work(queue, job, topic) {
   const producer = topic.producer({ lingerMs: 600_000 });
   let calls = 0;
+  const seen = [];
   const note = (event, record) => appendFileSync(job.log, `${event} ${record.text} ${record.deliveryCount}\n`);
   const handler = async (record) => {
     note("begin", record);
+    seen.push(shown(record, job));
     if (record.text === "hang" && record.deliveryCount === 1) await new Promise(() => {});
     await setTimeout(job.sleep_ms ?? 0);
     if (job.forwards) await producer.send("forwarded");
     note("end", record);
     if (++calls === job.stop_after) queue.stop();
+    if (job.rejects) throw new Reject("it is refused");
     handle(record);
   };
-  return queue.work(handler, { concurrency: job.concurrency, lockMs: job.lock_ms, maxWaitMs: job.max_wait_ms, handlerTimeoutMs: job.handler_timeout_ms });
+  await queue.work(handler, { concurrency: job.concurrency, lockMs: job.lock_ms, maxWaitMs: job.max_wait_ms, handlerTimeoutMs: job.handler_timeout_ms });
+  return job.with_records ? seen : null;
 }
 
 async function read(topic, job) {
@@ -97,7 +101,7 @@ async function run(job) {
   const log = new Tidemark(job.url, camel(job.connect));
   const topic = log.topic(job.topic, { form: job.form, subject: job.subject });
   const idempotencyKey = job.idempotency_key;
-  if (typeof job.query?.exact_key === "object") job.query.exact_key = native(job.query.exact_key);
+  if (job.query?.exact_key && typeof job.query.exact_key === "object") job.query.exact_key = native(job.query.exact_key);
   switch (job.do) {
     case "create":
       return topic.create({ partitions: job.partitions, retention: job.retention, configs: job.configs });
@@ -117,6 +121,12 @@ async function run(job) {
     case "read":
     case "follow":
       return read(topic, job);
+    case "loop_twice": {
+      const [records, loops] = [topic.read(camel(job.query ?? {})), [[], []]];
+      for await (const record of records) if (loops[0].push(record.text) === job.take) break;
+      for await (const record of records) loops[1].push(record.text);
+      return loops;
+    }
     case "splits": {
       const splits = await topic.splits(camel(job.query ?? {}));
       return { max_parallel: splits.maxParallel, texts: splits, held_back: Object.fromEntries(splits.heldBack) };

@@ -74,7 +74,7 @@ def handle(record):
 
 
 def work(queue, job, producer):
-    lock, calls = threading.Lock(), []
+    lock, calls, seen = threading.Lock(), [], []
 
     def note(event, record):
         with lock, open(job["log"], "a") as log:
@@ -82,6 +82,7 @@ def work(queue, job, producer):
 
     def handler(record):
         note("begin", record)
+        seen.append(shown(record, job))
         if record.text == "hang" and record.delivery_count == 1:
             threading.Event().wait()
         time.sleep(job.get("sleep_ms", 0) / 1000)
@@ -91,12 +92,15 @@ def work(queue, job, producer):
         calls.append(1)
         if len(calls) == job.get("stop_after"):
             queue.stop()
+        if job.get("rejects"):
+            raise Reject("it is refused")
         handle(record)
 
     queue.work(
         handler,
         **{name: job[name] for name in ("concurrency", "lock_ms", "max_wait_ms", "handler_timeout_ms") if name in job},
     )
+    return seen if job.get("with_records") else None
 
 
 def run(job):
@@ -125,6 +129,9 @@ def run(job):
             if job.get("with_held_back"):
                 return [found, records.held_back]
             return [found, records.cursor] if job.get("with_cursor") else found
+        case "loop_twice":
+            records = topic.read(**job.get("query", {}))
+            return [[record.text for record in islice(records, take)] for take in (job.get("take"), None)]
         case "splits":
             splits = topic.splits(**job.get("query", {}))
             return {"max_parallel": splits.max_parallel, "texts": splits, "held_back": splits.held_back}

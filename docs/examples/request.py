@@ -43,7 +43,7 @@ def signed(method: str, url: str, body: bytes) -> dict[str, str]:
 
 
 def is_refused(report: dict[str, object]) -> bool:
-    """The status is 200 or 207 also if a record was refused."""
+    """The status is 200 or 207 if only some records were refused."""
     return report.get("error_code", 200) != 200 or bool(report.get("failures"))
 
 

@@ -156,7 +156,7 @@ class Write(Job):
 
     def test_clients_may_ask_to_create_a_topic_that_exists(self) -> None:
         for language in DRIVERS:
-            self.client(language, {"do": "create", "topic": "written", "partitions": 1})
+            self.client(language, {"do": "create", "topic": "written", "partitions": 1, "retention": "forever"})
 
             self.assert_refused("POST /topics")
 

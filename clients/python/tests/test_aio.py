@@ -5,7 +5,7 @@ from contextlib import suppress
 import pytest
 from conftest import PATIENCE_S, deliveries, fields, page
 
-from tidemark import TopicRecord, WriteError
+from tidemark import TidemarkError, TopicRecord, WriteError
 from tidemark.aio import Tidemark, on_records
 
 
@@ -201,3 +201,15 @@ def test_splits_are_found_and_read_with_the_lowest_priority(api):
 
     assert run(main()) == (4, [7])
     assert [request.headers.get("Priority") for request in api.requests] == [None, "u=7"]
+
+
+def test_second_loop_over_a_read_fails(api, topic):
+    api.answers.append(page(fields(0)))
+
+    async def main():
+        records = topic.read(end="now")
+        assert [record.offset async for record in records] == [0]
+        with pytest.raises(TidemarkError, match="one loop"):
+            aiter(records)
+
+    run(main())

@@ -1,4 +1,5 @@
 import threading
+from itertools import islice
 
 import pytest
 from conftest import PATIENCE_S, fields, page
@@ -85,26 +86,33 @@ def test_page_ahead_is_fetched_once_and_obeys_the_limit(api, topic):
 
 
 @pytest.mark.parametrize("call", ["read", "follow"])
-def test_option_that_contradicts_the_cursor_gets_a_warning(topic, caplog, call):
-    cursor = topic.read("-1h", partition=0, filters=({"key": ["a"]},)).cursor
+def test_options_that_contradict_the_cursor_are_named(topic, call):
+    cursor = topic.read("-1h", partition=0, filters=({"key": ["a"], "value": [1.0]},)).cursor
 
-    getattr(topic, call)("now", cursor=cursor, partition=0, filters=({"key": ["a"]},))
-    assert caplog.messages == []
-    getattr(topic, call)(cursor=cursor.encode(), partition=1, search="k")
-    assert caplog.messages == [
-        "A cursor keeps the selection of its first read, so this call ignores: partition, search."
-    ]
+    getattr(topic, call)("now", cursor=cursor, partition=0, filters=[{"value": [1], "key": ["a"]}])
+    with pytest.raises(TidemarkError, match=r"differs in: filters, partition, search\."):
+        getattr(topic, call)(cursor=cursor.encode(), partition=1, search="k")
 
 
-@pytest.mark.parametrize("call", ["read", "follow"])
-def test_explicit_none_for_a_key_warns_once(topic, call, caplog, monkeypatch):
-    monkeypatch.setattr("tidemark._log._warned", {})
-    read = getattr(topic, call)
-    for options in {}, {"exact_key": ""}, {"key": "k", "exact_key": None}:
-        read(**options)
-    assert caplog.messages == []
+def test_none_does_not_turn_off_read_committed(topic):
+    with pytest.raises(ValueError, match="read_committed is None"):
+        topic.read(read_committed=None)
 
-    for name in "exact_key", "exact_key", "key":
-        read(**{name: None})
 
-    assert [message.split()[0] for message in caplog.messages] == ["exact_key=None", "key=None"]
+def test_one_iterator_of_a_read_can_be_taken_in_parts(api, topic):
+    api.answers.append(page(*map(fields, range(3))))
+    records = topic.read(end="now")
+    loop = iter(records)
+
+    assert [len(list(islice(loop, 2))) for _ in range(3)] == [2, 1, 0]
+    with pytest.raises(TidemarkError, match="one loop"):
+        list(records)
+
+
+def test_follower_goes_on_in_a_second_loop_until_it_is_closed(api, topic):
+    api.answers.append(page(fields(0), fields(1), token="b"))
+    with topic.follow() as replies:
+        assert [next(iter(replies)).offset for _ in range(2)] == [0, 1]
+
+    with pytest.raises(TidemarkError, match="one loop"):
+        list(replies)

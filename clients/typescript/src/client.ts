@@ -2,7 +2,7 @@ import { ConditionalWriter } from "./conditional-write.js";
 import { type Cursor, parseCursor } from "./cursor.js";
 import { type Encoding, recordOf } from "./encoder.js";
 import { toBase64 } from "./encoding.js";
-import { TidemarkError, warnOnce } from "./errors.js";
+import { TidemarkError } from "./errors.js";
 import { exchangeFor } from "./exchange.js";
 import { Http, isDenied, segment } from "./http.js";
 import { checkedUrl, chooseLogin, type ConnectOptions, variable } from "./login.js";
@@ -12,9 +12,9 @@ import { Producer } from "./producer.js";
 import { Queue } from "./queue.js";
 import { Reader, type ReaderOptions, type Records } from "./read.js";
 import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
-import { warnOfDifferences } from "./settings.js";
+import { compareSettings } from "./settings.js";
 import { findSplits, parseSplit, type Splits } from "./splits.js";
-import { durationMs, forApi, type Time, timeMs } from "./times.js";
+import { durationMs, forApi, moves, type Time, timeMs } from "./times.js";
 import { type Many, Writer } from "./write.js";
 
 export interface TopicOptions {
@@ -27,7 +27,7 @@ export interface TopicOptions {
 
 export interface CreateOptions {
   partitions?: number;
-  /** A time such as "30d", or "forever"; by default 7 days. */
+  /** A time such as "30d", or "forever". */
   retention?: string;
   configs?: Record<string, string>;
 }
@@ -65,7 +65,7 @@ interface SearchOptions extends ReaderOptions {
 export interface ReadOptions extends SearchOptions {
   /** The first time that is left out. */
   end?: Time;
-  /** Goes on from the `cursor` of an earlier read with that read's search: to the present end, or back if both are `newestFirst`. */
+  /** Goes on after an earlier read: to the present end, or back if both are `newestFirst`. Select what that read did, or nothing. */
   cursor?: string | Uint8Array | undefined;
   newestFirst?: boolean;
   limit?: number;
@@ -76,7 +76,7 @@ export interface ReadOptions extends SearchOptions {
 export type SplitOptions = Omit<ReadOptions, "cursor" | "limit" | "onLost" | "split">;
 
 export interface FollowOptions extends SearchOptions {
-  /** Goes on after the record that gave it, with the start and the search of the first call. */
+  /** Goes on after the record that gave it. Select what the first call did, or nothing. */
   cursor?: string | Uint8Array | undefined;
   /** Lets each request wait for records. That is free on a server, but not on Lambda. */
   maxWaitMs?: number;
@@ -113,8 +113,7 @@ export class Tidemark {
   /** Returns a topic, without a request. `V` is the type of its values. */
   topic<V = unknown>(name: string, options: TopicOptions = {}): Topic<V> {
     const { form, subject, keySubject } = checkedOptions("topic", options, ["form", "subject", "keySubject"]);
-    const textWarning = `A text for ${name} is valid JSON, so a read parses it: "1.10" gives a number. To keep texts, use form: "text".`;
-    return new Topic(this.#http, name, { form: checkedForm(form), subject, keySubject, textWarning });
+    return new Topic(this.#http, name, { form: checkedForm(form), subject, keySubject });
   }
 
   /** Calls any route, and returns its JSON. The path is below the cluster; with `root`, as for schemas, it is not. */
@@ -148,7 +147,7 @@ export class Topic<V = unknown> {
     this.#encoding = encoding;
   }
 
-  /** Creates the topic, unless it exists. Then it only warns of each given setting that differs. */
+  /** Creates the topic, unless it exists. Then it throws if that keeps less than is asked for, and warns of other differences. */
   async create(options: CreateOptions = {}): Promise<void> {
     const { partitions, retention, configs } = checkedOptions("create", options, [
       "partitions",
@@ -170,7 +169,7 @@ export class Topic<V = unknown> {
       if (!exists) {
         throw error;
       }
-      await warnOfDifferences(this.#http, this.name, partitions ?? -1, entries);
+      await compareSettings(this.#http, this.name, partitions ?? -1, entries);
     }
   }
 
@@ -201,13 +200,13 @@ export class Topic<V = unknown> {
 
   /** Returns a producer, whose records wait up to `lingerMs` for others. Close it. */
   producer(options: { lingerMs?: number; idempotencyKey?: boolean } = {}): Producer<V> {
+    if (options && "unlessChanged" in options) {
+      throw new TypeError("A producer takes no condition. Call write or writeAll.");
+    }
     const { lingerMs = 20, idempotencyKey = true } = checkedOptions("producer", options, [
       "lingerMs",
       "idempotencyKey",
     ]);
-    if (options && "unlessChanged" in options) {
-      throw new TypeError("A producer takes no condition. Call write or writeAll.");
-    }
     if (typeof idempotencyKey !== "boolean") {
       throw new TypeError("A producer takes no key of yours, because its requests differ from run to run.");
     }
@@ -221,16 +220,13 @@ export class Topic<V = unknown> {
   /** Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed. */
   read(given: ReadOptions = {}): Records<V> {
     const options = checkedOptions("read", given, [...SEARCH, "end", "newestFirst", "limit", "split"]);
-    warnOfNoKey(given);
+    requireValues(given);
     if (!((options.limit ?? 0) >= 0)) {
       throw new RangeError("limit must be 0 or more. For all records, leave it out.");
     }
     if (options.split !== undefined) {
       refuseBesideASplit(options);
       return this.#reader(parseSplit(this.name, options.split), options, false);
-    }
-    if (given && "split" in given) {
-      warnOnce(`split: ${given.split} reads the whole topic. If you mean that, leave it out.`);
     }
     const query = rangeOf(options);
     if (options.cursor && query.to !== undefined && !query.order) {
@@ -243,7 +239,7 @@ export class Topic<V = unknown> {
   async splits(given: SplitOptions = {}): Promise<Splits> {
     refuse("splits", given, ["cursor", "limit", "split"]);
     const options = checkedOptions("splits", given, [...RANGE, "signal"]);
-    warnOfNoKey(given);
+    requireValues(given);
     return findSplits(new Pages(this.#http, this.#path, options), this.name, this.#checked(rangeOf(options)));
   }
 
@@ -251,7 +247,7 @@ export class Topic<V = unknown> {
   follow(given: FollowOptions = {}): Records<V> {
     refuse("follow", given, ["split"]);
     const options = checkedOptions("follow", given, [...SEARCH, "maxWaitMs", "keepTrying"]);
-    warnOfNoKey(given);
+    requireValues(given);
     const token = options.start === "latest" ? "latest" : null;
     return this.#records(queryOf(token ? { ...options, start: undefined } : options), token, options, true);
   }
@@ -303,7 +299,9 @@ export class Topic<V = unknown> {
 
   #records(query: Cursor["query"], token: string | null, options: FollowOptions, follows: boolean): Records<V> {
     const first = { topic: this.name, query: this.#checked(query), token, seen: {}, caught_up: true };
-    return this.#reader(options.cursor ? parseCursor(this.name, options.cursor, query) : first, options, follows);
+    const { cursor, start, end }: ReadOptions = options;
+    const fixed = { ...query, from: moves(start) ? undefined : query.from, to: moves(end) ? undefined : query.to };
+    return this.#reader(cursor ? parseCursor(this.name, cursor, fixed) : first, options, follows);
   }
 
   #reader(start: Cursor, options: FollowOptions, follows: boolean): Records<V> {
@@ -319,7 +317,6 @@ export class Topic<V = unknown> {
   }
 }
 
-/** An unknown option only gets a warning. To ignore one of these would give other records. */
 function refuse(call: string, given: object | null, names: (keyof ReadOptions)[]): void {
   const name = names.find((each) => ((given as ReadOptions | null)?.[each] ?? null) !== null);
   if (name) {
@@ -338,10 +335,28 @@ function refuseBesideASplit(options: ReadOptions): void {
   }
 }
 
-function warnOfNoKey(given: SearchOptions | null): void {
-  const name = (["exactKey", "key"] as const).find((each) => given?.[each] === null);
-  if (name && (given?.exactKey ?? given?.key ?? null) === null) {
-    warnOnce(`${name}: null selects the records of all keys. If you mean that, leave it out.`);
+/** A variable that is missing must not select more records. */
+function requireValues(given: ReadOptions | null): void {
+  for (const name of ["start", "end", "search", "key", "exactKey", "filters", "partition", "split"] as const) {
+    if (given && name in given && (given[name] ?? null) === null) {
+      throw new RangeError(
+        `${name} is ${given[name] === null ? "null" : "undefined"}. To read without it, leave it out.`,
+      );
+    }
+  }
+  if (given?.filters !== undefined && !given.filters.length) {
+    throw new RangeError("filters has no list of patterns. To read without it, leave it out.");
+  }
+  requireFields(given?.filters ?? [], "filters");
+}
+
+/** JSON would drop a condition that is undefined. */
+function requireFields(pattern: object, path: string): void {
+  for (const [name, part] of Object.entries(pattern) as [string, unknown][]) {
+    if (part === undefined) {
+      throw new RangeError(`${path}.${name} is undefined. To read without it, leave it out.`);
+    }
+    if (typeof part === "object" && part) requireFields(part, `${path}.${name}`);
   }
 }
 

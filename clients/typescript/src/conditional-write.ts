@@ -6,7 +6,7 @@ import { parseExactly, randomText, toJson } from "./encoding.js";
 import { TidemarkError } from "./errors.js";
 import type { Http } from "./http.js";
 import { type NewRecord, TopicRecord } from "./records.js";
-import { type Many, type Report, requireMany, unwritable, WriteError, Writer } from "./write.js";
+import { type Many, type Report, requireMany, WriteError, Writer } from "./write.js";
 
 const MAX_RECORDS = 1000;
 const CONFLICT = 41200;
@@ -89,7 +89,7 @@ export class ConditionalWriter extends Writer {
       try {
         batch.push(entryOf(batch.length, record, encoding));
       } catch (problem) {
-        this.fail(batch.length, record, unwritable(problem));
+        this.refuse(batch.length, record, problem);
         this.giveUp(batch, "a record of its request");
         this.throwFailure(batch.length + 1);
       }
@@ -114,7 +114,7 @@ export class ConditionalWriter extends Writer {
     const headers = { "idempotency-key": this.nextKey() };
     for (let mayHaveApplied = false; ;) {
       try {
-        return await this.http.send("POST", `${this.path}:batch`, toJson({ entries, condition }), { headers });
+        return await this.http.write(`${this.path}:batch`, toJson({ entries, condition }), 0, { headers });
       } catch (error) {
         if (!(error instanceof TidemarkError)) {
           throw error;

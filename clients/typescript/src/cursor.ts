@@ -1,7 +1,7 @@
 /** How far a read has come. The text of a cursor is the same in the clients of all languages. */
 
-import { fromBase64, fromJson, textOrBytes, toBase64, toJson } from "./encoding.js";
-import { TidemarkError, warn } from "./errors.js";
+import { fromBase64, fromJson, isSame, textOrBytes, toBase64, toJson } from "./encoding.js";
+import { TidemarkError } from "./errors.js";
 
 export type Query = Record<string, unknown>;
 
@@ -35,6 +35,15 @@ export const ENDED = "ended";
 
 export const KEYS = ["key", "exact_key"];
 
+const NO_SEARCH = ["from", "to", "order", "isolation_level"];
+const OPTIONS: Record<string, string> = {
+  from: "start",
+  to: "end",
+  exact_key: "exactKey",
+  decimal_mark: "decimalMark",
+  isolation_level: "readCommitted",
+};
+
 export const NO_CURSOR =
   "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none.";
 
@@ -61,7 +70,7 @@ export const unseenFrom = ({ query, seen }: Cursor, partition: number): number =
 export const unseenTo = ({ seen, topic_id }: Cursor, partition: number): number =>
   topic_id ? (seen[partition] ?? 0) : Infinity;
 
-/** @param asked the query of this call */
+/** @param asked the query of this call, without the times that count from now */
 export function parseCursor(topic: string, given: string | Uint8Array, asked: Query): Cursor {
   const fields = decode<Cursor & { back?: Cursor }>(given);
   const saved = fields?.back ?? fields;
@@ -79,14 +88,16 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
         : "The cursor goes forwards, so its read is not newest first. Leave out one of them.",
     );
   }
-  if (KEYS.some((name) => asked[name] !== undefined && asked[name] !== query[name])) {
-    throw new TidemarkError("The cursor is not for this key. Give the key as the first read did, or no cursor.");
-  }
-  const ignored = ["decimal_mark", "filters", "partition", "search"].filter(
-    (name) => asked[name] !== undefined && toJson(asked[name]) !== toJson(query[name] ?? null),
-  );
-  if (ignored.length) {
-    warn(`A cursor keeps the selection of its first read, so this call ignores: ${ignored.join(", ")}.`);
+  const plain = fromJson(toJson(asked)) as Query;
+  // A call may leave out each time, and the whole search.
+  const search = (fields: Query): string[] => Object.keys(fields).filter((name) => !NO_SEARCH.includes(name));
+  const others = [...new Set([...Object.keys(plain), ...(search(plain).length ? search(query) : [])])]
+    .filter((name) => !isSame(plain[name] ?? null, query[name] ?? null))
+    .map((name) => OPTIONS[name] ?? name);
+  if (others.length) {
+    throw new TidemarkError(
+      `The cursor is of a read that differs in: ${others.sort().join(", ")}. Select what that read did, or give no cursor.`,
+    );
   }
   return saved;
 }

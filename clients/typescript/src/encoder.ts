@@ -1,9 +1,17 @@
 /** Turns what a program gives into the lines of a request. */
 
-import { fromBase64, isJson, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.js";
-import { isNew, warnOnce } from "./errors.js";
+import { fromBase64, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.js";
 import { nearestName } from "./options.js";
-import { encodedHeaders, type Fields, type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
+import {
+  encodedHeaders,
+  type Fields,
+  type Form,
+  needsTextHeader,
+  type NewRecord,
+  TEXT_HEADER,
+  TopicRecord,
+  toStored,
+} from "./records.js";
 import { forApi, type Time } from "./times.js";
 
 /** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
@@ -15,7 +23,6 @@ export interface Encoding {
   form: Form;
   subject: string | undefined;
   keySubject: string | undefined;
-  textWarning: string;
   /** The call whose options have become the fields of the record. Without one, the program has made the record. */
   call?: "write" | "send";
 }
@@ -30,6 +37,9 @@ export interface Entry {
 
 /** The value of a record that was read. A copy has these bytes, in a topic of any form. */
 class Stored extends Uint8Array {}
+
+/** Such a value that has the header of a text. */
+class StoredText extends Stored {}
 
 /** The records that a `WriteError` has given back. As values, they would look like any other object. */
 export const givenBack = new WeakSet<object>();
@@ -52,7 +62,10 @@ export function recordOf(value: unknown, options: Omit<NewRecord, "value"> | nul
 export function copyOf(read: TopicRecord, { subject, keySubject }: Encoding): NewRecord {
   const { bytes, time } = read;
   return {
-    value: bytes && subject === undefined && !read.isChanged ? new Stored(bytes) : read.valueWithDigits,
+    value:
+      bytes && subject === undefined && !read.isChanged
+        ? new (read.isText ? StoredText : Stored)(bytes)
+        : read.valueWithDigits,
     key: keySubject === undefined && !read.hasNewKey ? read.keyBytes : read.key,
     headers: read.headers,
     time: time.getTime() < 0 ? undefined : time,
@@ -61,7 +74,7 @@ export function copyOf(read: TopicRecord, { subject, keySubject }: Encoding): Ne
 
 /** Throws if the record cannot be written. */
 export function entryOf(number: number, record: NewRecord, encoding: Encoding): Entry {
-  const { form, subject, keySubject, textWarning } = encoding;
+  const { form, subject, keySubject } = encoding;
   if (
     typeof record !== "object" ||
     record?.value === undefined ||
@@ -72,14 +85,14 @@ export function entryOf(number: number, record: NewRecord, encoding: Encoding): 
   const { value, key, headers, time, partition } = record;
   const [valueJson, valueSize] = payload(value, form, subject);
   const [keyJson, keySize] = payload(key ?? null, "auto", keySubject);
-  if (typeof value === "string" && form === "auto" && subject === undefined && isNew(textWarning) && isJson(value)) {
-    warnOnce(textWarning);
-  }
-  let others = "";
-  if (headers !== undefined || time !== undefined || partition !== undefined) {
-    others = `,${toJson({ headers: encodedHeaders(headers), timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;
-  }
-  const size = RECORD_FRAME_BYTES + valueSize + keySize + (headers ? others.length : 0);
+  const isText = subject === undefined && (value instanceof StoredText || needsTextHeader(value, form));
+  const own = encodedHeaders(headers);
+  const othersWith = (all: Fields["headers"]): string =>
+    `,${toJson({ headers: all, timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;
+  const plain = headers !== undefined || time !== undefined || partition !== undefined ? othersWith(own) : "";
+  const others = isText ? othersWith([...own, TEXT_HEADER]) : plain;
+  // The frame has room for the header of a text.
+  const size = RECORD_FRAME_BYTES + valueSize + keySize + (headers ? plain.length : 0);
   return {
     number,
     record,

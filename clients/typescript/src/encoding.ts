@@ -138,3 +138,14 @@ function parseMarked(text: string, isSpecial: (token: string) => boolean, make: 
     typeof value === "string" && value.startsWith(mark) ? make(value.slice(mark.length)) : value,
   );
 }
+
+/** Compares plain data. The order of fields does not count. */
+export function isSame(a: unknown, b: unknown): boolean {
+  if (a === b || !a || !b || typeof a !== "object" || typeof b !== "object") {
+    return a === b;
+  }
+  const fields = Object.entries(a);
+  return (
+    fields.length === Object.keys(b).length && fields.every(([name, value]) => isSame(value, Reflect.get(b, name)))
+  );
+}

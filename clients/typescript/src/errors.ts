@@ -58,11 +58,9 @@ export const warn = (message: string, ...details: unknown[]): void => console.wa
 const MAX_REMEMBERED = 1000;
 const warned = new Set<string>();
 
-export const isNew = (message: string): boolean => !warned.has(message) && warned.size < MAX_REMEMBERED;
-
 /** Writes each message once in a process. */
 export function warnOnce(message: string, detail = ""): void {
-  if (isNew(message)) {
+  if (!warned.has(message) && warned.size < MAX_REMEMBERED) {
     warned.add(message);
     warn(message + detail);
   }

@@ -54,6 +54,17 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
+/** The body of each refusal that may have the reports of a write. As a field, it would be logged with its error. */
+const answers = new WeakMap<TidemarkError, string>();
+
+/** An error of the whole request looks like one report, but lacks Kafka's error, or is a denial or an outage. */
+function reportsIn(error: TidemarkError, lines: number): string | undefined {
+  const text = answers.get(error) ?? "";
+  const isReport = text.includes('"kafka_error":') || text.startsWith('{"error_code":200,');
+  const hasAll = text.startsWith('{"successes":') || (isReport && text.trimEnd().split("\n").length === lines);
+  return hasAll && ![401, 403, 429, 503].includes(error.status ?? 0) ? text : undefined;
+}
+
 export const isOutage = (error: unknown): boolean =>
   error instanceof TidemarkError && (error.isTemporary || error.status === 500);
 
@@ -106,6 +117,19 @@ export class Http {
 
   async send(method: string, path: string, body: string | undefined, options: CallSettings): Promise<string> {
     return new TextDecoder().decode(await this.bytes(method, path, body, options));
+  }
+
+  /**
+   * Returns the reports of a write, also if they come with the status of an error.
+   *
+   * @param lines the number of records, or 0 for the route with lists
+   */
+  async write(path: string, body: string, lines: number, options: CallSettings): Promise<string> {
+    return this.send("POST", path, body, options).catch((error: unknown) => {
+      const reports = error instanceof TidemarkError && reportsIn(error, lines);
+      if (reports) return reports;
+      throw error;
+    });
   }
 
   /** Returns the body of a successful answer. A request that had no effect is always sent again. */
@@ -234,8 +258,12 @@ export class Http {
 
   #refusal(call: string, { status, date, body }: Answer, login: Record<string, string>): TidemarkError {
     let fields: { error_code?: number; message?: unknown; Message?: unknown; kafka_error?: string } = {};
+    const text = new TextDecoder().decode(body);
+    const reports = /^\{"(error_code|successes)":/.test(text) ? text : "";
     try {
-      fields = { ...(JSON.parse(new TextDecoder().decode(body)) as object) };
+      // Of the reports of a write, the first stands for all.
+      const first = JSON.parse(reports.split("\n", 1)[0] || text) as { failures?: object[] };
+      fields = { ...((reports && first.failures?.[0]) || first) };
     } catch {
       // A proxy may answer with a page.
     }
@@ -262,6 +290,7 @@ export class Http {
     }
     const error = new TidemarkError(message, status, fields.kafka_error);
     error.fields = isOwn ? fields : {};
+    answers.set(error, reports);
     error.isTemporary = [429, 502, 503, 504].includes(status) || (status === 500 && !isOwn);
     // A gateway also answers 503 when it stops waiting for a function that goes on.
     error.mayHaveApplied = status >= 500 && !(status === 503 && isOwn);

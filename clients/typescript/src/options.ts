@@ -1,14 +1,8 @@
 /** Checks the options of a call. In JavaScript, no compiler has done that. */
 
 import { kindOf } from "./encoding.js";
-import { warn } from "./errors.js";
 
-const warned = new Set<string>();
-
-/**
- * Returns the known options that are not null. Refuses a misspelled name. Another unknown one only gets a warning,
- * because programs pass on objects with fields of their own.
- */
+/** Returns the options that are not null. Refuses an unknown one, because to ignore it could give other records. */
 export function checkedOptions<T extends object>(
   call: string,
   given: T | null | undefined,
@@ -20,18 +14,12 @@ export function checkedOptions<T extends object>(
   if (kindOf(given) !== "Object") {
     throw new TypeError(`The options of ${call} are an object, with any of ${names.join(", ")}.`);
   }
-  for (const name of Object.keys(given) as (keyof T & string)[]) {
-    if (names.includes(name) || given[name] === undefined) {
-      continue;
-    }
-    const meant = names.find((known) => isMisspelling(name, known));
-    if (meant) {
-      throw new TypeError(`${call} has no option ${name}. Write ${meant}.`);
-    }
-    if (warned.size < 100 && !warned.has(`${call} ${name}`)) {
-      warned.add(`${call} ${name}`);
-      warn(`${call} ignores ${name}. Its options are ${names.join(", ")}.`);
-    }
+  const unknown = Object.keys(given).find((name) => !(names as readonly string[]).includes(name));
+  if (unknown !== undefined) {
+    const meant = nearestName(unknown, names);
+    throw new TypeError(
+      `${call} has no option ${unknown}. ${meant ? `Write ${meant}` : `It has ${names.join(", ")}`}.`,
+    );
   }
   return Object.fromEntries(
     names.flatMap((name) => (given[name] === null || given[name] === undefined ? [] : [[name, given[name]]])),

@@ -9,6 +9,8 @@ import { heldBackOf, type Page, type Pages } from "./pages.js";
 import { type Form, TopicRecord } from "./records.js";
 
 const PAUSE_MS = 1000;
+const SECOND_LOOP =
+  "A read is for one loop, and a second one would miss records. Keep them in an array, or read again.";
 
 export interface ReaderOptions {
   /** Gets the offsets that retention has deleted before the read reached them. Without it, they end the read. */
@@ -49,6 +51,7 @@ export class Reader<V> {
   /** How many records were not new. Backwards, only those since the last new one count. */
   #skipped = 0;
   #pagesWithRecords = 0;
+  #loop: "new" | "running" | "over" = "new";
   #heldBack = new Map<number, number>();
 
   constructor(pages: Pages, start: Cursor, settings: Settings) {
@@ -68,7 +71,15 @@ export class Reader<V> {
     ready.catch(() => undefined);
     const cursor = { get: () => this.#cursor() };
     const heldBack = { get: () => this.#heldBack };
+    const loop = (): Records<V> => {
+      // A follower has no whole result, so a loop may go on after its next().
+      if (this.#loop === "over" || (this.#loop === "running" && !this.#settings.follows)) {
+        throw new TidemarkError(SECOND_LOOP);
+      }
+      return records;
+    };
     const records = Object.defineProperties(this.#all(ready), {
+      [Symbol.asyncIterator]: { value: loop },
       cursor,
       heldBack,
       ready: { value: ready },
@@ -99,10 +110,11 @@ export class Reader<V> {
   }
 
   async *#all(ready: Promise<void>): AsyncGenerator<TopicRecord<V>, void> {
-    await ready;
+    this.#loop = "running";
     const { follows, signal } = this.#settings;
     let knowsTheEnd = false;
     try {
+      await ready;
       while (this.#left > 0) {
         const start = this.#position();
         knowsTheEnd ||= start.caught_up === true;
@@ -122,6 +134,7 @@ export class Reader<V> {
         }
       }
     } finally {
+      this.#loop = "over";
       this.#pages.close();
     }
   }

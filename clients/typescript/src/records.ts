@@ -4,6 +4,7 @@ import { NO_CURSOR, type PageCursors, textOf } from "./cursor.js";
 import {
   fromBase64,
   fromJson,
+  isJson,
   kindOf,
   parseExactly,
   textOrBytes,
@@ -16,7 +17,7 @@ import { TidemarkError } from "./errors.js";
 import { checkedOptions } from "./options.js";
 import { type Time, timeMs } from "./times.js";
 
-/** Fixes the type of values. With "auto", what is written as the text "42" is read as the number 42. */
+/** Fixes the type of values. */
 export type Form = "auto" | "json" | "text" | "bytes";
 
 type HeaderValue = string | Uint8Array | null;
@@ -93,6 +94,13 @@ export function toStored(data: unknown, form: Form = "auto"): string | Uint8Arra
 
 const base64Of = (data: unknown, form?: Form): string | null => (data === null ? null : toBase64(toStored(data, form)));
 
+/** This header keeps a text that is valid JSON, such as "1.10", from being parsed. Programs do not see it. */
+export const TEXT_HEADER = { name: "__text", value: "" };
+
+/** Returns whether a value is stored as a bare text that a client would parse. */
+export const needsTextHeader = (value: unknown, form: Form): boolean =>
+  typeof value === "string" && form !== "json" && isJson(value);
+
 export function encodedHeaders(headers: NewRecord["headers"]): Fields["headers"] {
   const pairs = headers && Symbol.iterator in headers ? [...headers] : Object.entries(headers ?? {});
   return pairs.map(([name, data]) => ({ name, value: base64Of(data) }));
@@ -123,7 +131,7 @@ export class TopicRecord<V = unknown> {
   /** Null without a key. Else the decoded form if it has a schema, or its text, or its bytes. */
   readonly key: unknown;
   /**
-   * Null for a tombstone. Else the decoded form if it has a schema, or its JSON, or its text, or its bytes.
+   * Null for a tombstone. Else the decoded form if it has a schema, the text that a client wrote, or its JSON, text or bytes.
    * A whole number above 2^53 is a bigint.
    */
   declare readonly value: V;
@@ -184,7 +192,7 @@ export class TopicRecord<V = unknown> {
       delivery_count: given.deliveryCount,
       key: { type: "BINARY", data: base64Of(given.key ?? null) },
       value: { type: "BINARY", data: base64Of(value, form) },
-      headers: encodedHeaders(given.headers),
+      headers: encodedHeaders(given.headers).concat(needsTextHeader(value, form) ? TEXT_HEADER : []),
     };
     return new TopicRecord(given.topic ?? "test", fields, form);
   }
@@ -208,7 +216,9 @@ export class TopicRecord<V = unknown> {
         deliveryCount,
         key: base64Of(record.keyBytes),
         value: base64Of(record.bytes),
-        headers: record.headers.map(([name, data]) => ({ [name]: [...Int8Array.from(data ?? [])] })),
+        headers: record.headers
+          .concat(record.isText ? [[TEXT_HEADER.name, null]] : [])
+          .map(([name, data]) => ({ [name]: [...Int8Array.from(data ?? [])] })),
       };
       const present = Object.entries(fields).filter(([, part]) => part !== null && part !== undefined);
       (records[`${topic}-${partition}`] ??= []).push(Object.fromEntries(present));
@@ -243,10 +253,9 @@ export class TopicRecord<V = unknown> {
 
   /** The headers in their order. A name can repeat. */
   get headers(): [string, Uint8Array | null][] {
-    return (this.#headers ??= this.#fields.headers.map(({ name, value }) => [
-      name,
-      value === null ? null : fromBase64(value),
-    ]));
+    return (this.#headers ??= this.#fields.headers
+      .filter(({ name }) => name !== TEXT_HEADER.name)
+      .map(({ name, value }) => [name, value === null ? null : fromBase64(value)]));
   }
 
   /** A text with which `read` or `follow` goes on after this record. */
@@ -274,13 +283,19 @@ export class TopicRecord<V = unknown> {
   }
 
   /** @internal */
+  get isText(): boolean {
+    return this.#fields.headers.some(({ name }) => name === TEXT_HEADER.name);
+  }
+
+  /** @internal */
   get hasNewKey(): boolean {
     return this.key !== this.#key;
   }
 
   /** @internal */
   get valueWithDigits(): unknown {
-    const original = this.#original === undefined ? this.#valueIn("auto") : undefined;
+    const original =
+      this.#original === undefined ? this.#valueIn(this.#form === "json" && this.isText ? "json" : "auto") : undefined;
     const hasParts = Array.isArray(original) || kindOf(original) === "Object";
     return hasParts ? withDigits(this.value, parseExactly(this.text ?? "")) : this.value;
   }
@@ -294,7 +309,7 @@ export class TopicRecord<V = unknown> {
     }
     const stored = storedOf(this.#fields.value);
     const plain = stored && textOrBytes(stored);
-    if (typeof plain === "string" && MAY_BE_JSON.test(plain)) {
+    if (typeof plain === "string" && !(form === "auto" && this.isText) && MAY_BE_JSON.test(plain)) {
       try {
         return fromJson(plain);
       } catch {

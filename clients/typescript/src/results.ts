@@ -1,6 +1,6 @@
 /** Reads a handler's result that looks like an answer of HTTP. A result can be any object, and must not fail its record. */
 
-import { fromJson } from "./encoding.js";
+import { fromJson, isSame } from "./encoding.js";
 import { warnOnce } from "./errors.js";
 import type { TopicRecord } from "./records.js";
 
@@ -64,14 +64,4 @@ function unlessThrown<T>(read: () => T): T | undefined {
   } catch {
     return undefined;
   }
-}
-
-function isSame(a: unknown, b: unknown): boolean {
-  if (a === b || !a || !b || typeof a !== "object" || typeof b !== "object") {
-    return a === b;
-  }
-  const fields = Object.entries(a);
-  return (
-    fields.length === Object.keys(b).length && fields.every(([name, value]) => isSame(value, Reflect.get(b, name)))
-  );
 }

@@ -41,6 +41,10 @@ export function timeMs(time: Time): number {
   return ms;
 }
 
+/** Returns whether a time counts from now, as "-1h" does. */
+export const moves = (time: Time | undefined): boolean =>
+  typeof time === "string" && !CALENDAR.test(time.trim().toLowerCase());
+
 function fromText(text: string): number {
   const calendar = CALENDAR.exec(text);
   if (calendar) {

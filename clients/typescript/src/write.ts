@@ -15,6 +15,9 @@ const BATCH_FRAME_BYTES = 64;
 const OTHER_VERSION =
   "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of" +
   " its schema.";
+const OTHER_RECORD =
+  "A record was not stored, because an earlier call with this idempotency key has stored another in its place.";
+const OTHER_NUMBER = "An earlier call with this idempotency key had another number of records.";
 
 type Failure = [Entry, TidemarkError];
 
@@ -85,9 +88,6 @@ export function requireMany(records: Many): Many {
   return records;
 }
 
-export const unwritable = (problem: unknown): TidemarkError =>
-  new TidemarkError(`The record cannot be written: ${messageOf(problem)}`);
-
 /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
 const blamesARecord = ({ status, kafkaError }: TidemarkError): boolean =>
   status === 413 || status === 422 || (status === 400 && !kafkaError);
@@ -118,6 +118,8 @@ export class Writer {
   protected mayRepeatACall: boolean;
   protected hasMetEarlierCall = false;
   #isKeyReused = false;
+  #hasKeyOtherRecords = false;
+  #culprit: number | undefined;
   #isOtherRecord = false;
   #firstReport = "";
 
@@ -144,7 +146,7 @@ export class Writer {
     const waiting: Entry[] = [];
     let taken = 0;
     let size = 0;
-    let bad: [NewRecord, TidemarkError] | undefined;
+    let bad: [NewRecord, unknown] | undefined;
     // Returns true, or else a promise of whether to go on. An await for each record would halve the rate.
     const add = (given: NewRecord | TopicRecord): true | Promise<boolean> => {
       const record = given instanceof TopicRecord ? copyOf(given, encoding) : given;
@@ -153,7 +155,7 @@ export class Writer {
         size += entry.size;
         return (waiting.push(entry) < MAX_RECORDS && size < this.#batchBytes) || storeBatch();
       } catch (problem) {
-        bad = [record, unwritable(problem)];
+        bad = [record, problem];
         return Promise.resolve(false);
       }
     };
@@ -180,7 +182,7 @@ export class Writer {
         await storeBatch();
       }
       if (bad) {
-        this.fail(taken - 1, ...bad);
+        this.refuse(taken - 1, ...bad);
       }
       this.giveUp(waiting, "a record of its request");
       this.throwFailure(taken);
@@ -218,7 +220,7 @@ export class Writer {
         !errors.every((error) => error.isTemporary) ||
         performance.now() + pause >= deadline
       ) {
-        return failures.forEach(([entry, error]) => this.fail(entry.number, asSent(entry), error));
+        return this.#failAll(failures);
       }
       await sleep(pause);
     }
@@ -233,15 +235,41 @@ export class Writer {
 
   protected failure(cause: TidemarkError, taken: number): WriteError {
     const Kind = this.#isKeyReused ? IdempotencyKeyReused : WriteError;
-    if (this.hasMetEarlierCall && !(taken === 1 && this.#isOtherRecord)) {
-      const all = [...this.failed.keys()].sort((a, b) => a - b);
-      const advice = " An earlier call with this key has stored records, so send none of these under another key.";
-      return new Kind(cause, taken, new Map(), all, this.failed, advice);
+    if (taken === 1 && this.#isOtherRecord) {
+      return new Kind(cause, taken, this.#refused, [], this.failed, " If it is a new record, give it a new key.");
     }
-    const doubt = this.mayRepeatACall && !this.#isKeyReused ? ", but an earlier one with its key may have" : "";
-    let advice = this.ownKey && this.#refused.size === taken ? ` This call stored nothing${doubt}.` : "";
-    advice += this.ownKey && taken > 1 ? " Remove the cause, and repeat the whole call." : "";
-    return new Kind(cause, taken, this.#refused, this.#unknown, this.failed, advice);
+    // An earlier call may have stored what this one could not.
+    const refused = this.hasMetEarlierCall ? new Map<number, string>() : this.#refused;
+    const unknown = this.hasMetEarlierCall ? [...this.failed.keys()].sort((a, b) => a - b) : this.#unknown;
+    const doubt = this.mayRepeatACall ? ", but an earlier one with its key may have" : "";
+    const nothing = this.ownKey && refused.size === taken ? ` This call stored nothing${doubt}.` : "";
+    return new Kind(cause, taken, refused, unknown, this.failed, nothing + this.#wayOn(cause, taken, !unknown.length));
+  }
+
+  /** Names one way on, which stores no record twice. */
+  #wayOn(cause: TidemarkError, taken: number, isCertain: boolean): string {
+    if (this.#hasKeyOtherRecords) {
+      return " Read the topic, and write only the records that it lacks, with a new key.";
+    }
+    const cure = this.#culprit === undefined ? " Remove the cause" : ` Mend or leave out record ${this.#culprit}`;
+    const isPartial = isCertain && this.failed.size < taken;
+    if (!this.ownKey || taken === 1) {
+      return isPartial ? `${cure}, and write only the records that are not stored.` : "";
+    }
+    // Without the bad record, a repeated call may cut the stored records into other requests.
+    return isPartial && [400, 404, 413, 422].includes(cause.status ?? 0)
+      ? `${cure}, and write only the records that are not stored, with a new key.`
+      : `${cure}, and repeat the whole call with the same key.`;
+  }
+
+  /** The cause is the first error of a record that has not only failed because of another one. */
+  #failAll(failures: Failure[]): void {
+    const [first, second] = failures.filter(([, error]) => error.kafkaError !== "OPERATION_NOT_ATTEMPTED");
+    if (first) {
+      this.cause = first[1];
+      this.#culprit = !second && blamesARecord(first[1]) ? first[0].number : undefined;
+    }
+    failures.forEach(([entry, error]) => this.fail(entry.number, asSent(entry), error));
   }
 
   #mayHalve(errors: TidemarkError[]): boolean {
@@ -266,7 +294,7 @@ export class Writer {
     const headers: Record<string, string> = this.#sendsKeys ? { "idempotency-key": this.nextKey() } : {};
     try {
       const body = batch.map((entry) => entry.line).join("");
-      const answer = await this.http.send("POST", this.path, body, {
+      const answer = await this.http.write(this.path, body, batch.length, {
         headers,
         repeatable: this.#sendsKeys,
         deadline,
@@ -312,9 +340,9 @@ export class Writer {
       throw this.http.strangeAnswer();
     }
     if (report.content_differs) {
-      this.#isKeyReused = true;
+      this.#isKeyReused = this.#hasKeyOtherRecords = true;
       this.#isOtherRecord = (report.key?.schema_id ?? report.value?.schema_id) === undefined;
-      return new TidemarkError(this.#isOtherRecord ? (report.warning ?? "") : OTHER_VERSION, 409);
+      return new TidemarkError(this.#isOtherRecord ? OTHER_RECORD : OTHER_VERSION, 409);
     }
     if (report.warning && !this.#hasWarned) {
       this.#hasWarned = true;
@@ -323,19 +351,27 @@ export class Writer {
     if (report.error_code === 200) {
       return undefined;
     }
-    const error = new TidemarkError(report.message ?? "", Math.floor(report.error_code / 100), report.kafka_error);
+    const isOtherNumber = report.error_name === "IDEMPOTENCY_KEY_REUSED";
+    this.#isKeyReused ||= isOtherNumber;
+    this.#hasKeyOtherRecords ||= isOtherNumber || report.error_name === "IDEMPOTENCY_KEY_HAS_RECORDS";
+    this.hasMetEarlierCall ||= this.#hasKeyOtherRecords;
+    const message = isOtherNumber ? OTHER_NUMBER : (report.message ?? "");
+    const error = new TidemarkError(message, Math.floor(report.error_code / 100), report.kafka_error);
     error.fields = { ...report };
-    const name = report.error_name;
-    this.#isKeyReused ||= name === "IDEMPOTENCY_KEY_REUSED";
-    this.hasMetEarlierCall ||= this.#isKeyReused || name === "IDEMPOTENCY_KEY_HAS_RECORDS";
     error.mayHaveApplied = error.kafkaError === "REQUEST_TIMED_OUT" || error.status === 500;
     error.isTemporary = error.status === 503 || error.kafkaError === "OPERATION_NOT_ATTEMPTED";
     return error;
   }
 
-  protected giveUp(entries: Entry[], culprit: string): void {
+  /** Fails a record that cannot be encoded. */
+  protected refuse(number: number, record: NewRecord, problem: unknown): void {
+    this.#culprit = this.cause ? this.#culprit : number;
+    this.fail(number, record, new TidemarkError(`The record cannot be written: ${messageOf(problem)}`));
+  }
+
+  protected giveUp(entries: Entry[], other: string): void {
     for (const entry of entries) {
-      this.fail(entry.number, asSent(entry), new TidemarkError(`It was not sent, because ${culprit} has failed.`));
+      this.fail(entry.number, asSent(entry), new TidemarkError(`It was not sent, because ${other} has failed.`));
     }
   }
 

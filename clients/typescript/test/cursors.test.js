@@ -94,30 +94,37 @@ test("a page ahead is fetched once, and obeys the limit", async (t) => {
   );
 });
 
-test("an option that contradicts the cursor gets a warning", async (t) => {
-  const api = await start(t);
-  const { cursor } = api.topic.read({ start: "-1h", partition: 0, filters: [{ key: ["a"] }] });
+test("options that contradict the cursor are named", async (t) => {
+  const { topic } = await start(t);
+  const { cursor } = topic.read({ start: "-1h", partition: 0, filters: [{ key: ["a"], value: [1] }] });
 
-  api.topic.read({ start: "now", cursor, partition: 0, filters: [{ key: ["a"] }] });
-  api.topic.follow({ cursor: Buffer.from(cursor), partition: 1, search: "k" });
+  topic.read({ start: "now", cursor, partition: 0, filters: [{ value: [1], key: ["a"] }] });
 
-  assert.deepEqual(
-    api.warnings.calls.map((call) => call.arguments[1]),
-    ["A cursor keeps the selection of its first read, so this call ignores: partition, search."],
-  );
+  const other = { cursor: Buffer.from(cursor), partition: 1, search: "k" };
+  assert.throws(() => topic.follow(other), /differs in: filters, partition, search\./);
 });
 
-test("an explicit null for a key warns once", async (t) => {
-  const { topic, warnings } = await start(t);
-  [{}, { exactKey: "" }, { key: "k", exactKey: null }].forEach((options) => topic.read(options));
-  assert.equal(warnings.callCount(), 0);
+test("undefined selects nothing more, also inside a pattern", async (t) => {
+  const { topic, requests } = await start(t);
 
-  topic.read({ exactKey: null });
-  topic.read({ exactKey: null });
-  topic.follow({ key: null });
+  for (const name of ["start", "end", "search", "key", "exactKey", "filters", "partition", "split"]) {
+    assert.throws(() => topic.read({ [name]: undefined }), new RegExp(`${name} is undefined`));
+  }
+  const filters = [{ value: { tenant: undefined, state: ["open"] } }];
+  assert.throws(() => topic.follow({ filters }), /filters\.0\.value\.tenant is undefined/);
+  await assert.rejects(topic.splits({ key: undefined }), /key is undefined/);
+  assert.equal(requests.length, 0);
+});
 
-  assert.deepEqual(
-    warnings.calls.map((call) => /\w+: null/.exec(call.arguments.join())[0]),
-    ["exactKey: null", "key: null"],
-  );
+test("a loop goes on after the next() of a follower, but not after a loop that was left", async (t) => {
+  const api = await start(t, page([fields(0), fields(1), fields(2)], "b"));
+  const replies = api.topic.follow();
+  await replies.next();
+
+  for await (const reply of replies) {
+    assert.equal(reply.offset, 1);
+    break;
+  }
+
+  await assert.rejects(offsetsOf(replies), /one loop/);
 });

@@ -76,9 +76,9 @@ test("a subject encodes the value of a copy", async (t) => {
   assert.deepEqual([value, atob(key.data)], [{ subject: "s", data: { price: 1.1, tags: [] } }, "other"]);
 });
 
-test("an option that is null is absent", async (t) => {
+test("an option that is null is absent, unless it selects records", async (t) => {
   const api = await start(t, page([fields(0)]), page([fields(0)]));
-  const names = ["start", "end", "limit", "key", "search", "filters", "partition", "readCommitted", "signal"];
+  const names = ["cursor", "limit", "decimalMark", "readCommitted", "signal"];
 
   await api.topic.read().next();
   await api.topic.read(Object.fromEntries(names.map((name) => [name, null]))).next();
@@ -89,8 +89,8 @@ test("an option that is null is absent", async (t) => {
   assert.ok(api.keys()[2]);
 });
 
-test("a misspelled option is refused, and another unknown one gets one warning", async (t) => {
-  const { topic, url, warnings } = await start(t);
+test("an unknown option is refused, with the name that is probably meant", async (t) => {
+  const { topic, url } = await start(t);
   for (const name of ["newest_first", "NewestFirst", "limt", "limits", "lmiit", "filter", "readCommited"]) {
     assert.throws(() => topic.read({ [name]: 1 }), /read has no option \w+\. Write/, name);
   }
@@ -100,11 +100,7 @@ test("a misspelled option is refused, and another unknown one gets one warning",
   await assert.rejects(topic.write("a", 42), /key is an option/);
   await assert.rejects(topic.writeAll([], { idempotency_key: "job" }), /Write idempotencyKey/);
   await assert.rejects(topic.queue("q").work(String, { lock_ms: 1 }), /Write lockMs/);
-
-  topic.read({ tenant: 1 });
-  topic.read({ tenant: 2 });
-
-  assert.equal(warnings.callCount(), 1);
+  assert.throws(() => topic.read({ from: "-1h" }), /read has no option from. It has start/);
 });
 
 test("a write names each unknown option, and the nearest right one", async (t) => {

@@ -11,6 +11,8 @@ locals {
 
   write = [
     "GET/${local.topic}",
+    # A client's create checks that the topic keeps what the program asks for.
+    "GET/${local.topic}/configs*",
     "POST/${local.topic}/records",
     "POST/${local.topic}/records:batch",
     "POST/${local.topic}/values",

@@ -2,28 +2,26 @@ from __future__ import annotations
 
 import os
 from base64 import b64encode
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import timedelta
-from functools import wraps
-from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Literal
 from urllib.parse import quote
 
 from . import _login, _write
 from ._conditional_write import ConditionalWriter, UnlessChanged
-from ._cursor import Cursor, parse_cursor
+from ._cursor import OPTIONS, Cursor, parse_cursor
 from ._encoder import Encoder, require_many
 from ._errors import TidemarkError
 from ._http import Http, segment
-from ._log import warn_once
 from ._login import Secret
 from ._pages import Pages
 from ._producer import Producer
 from ._queue import Queue
 from ._read import OnLost, Records
 from ._records import Form, Headers, NewRecord, Position, checked_form, to_base64, to_bytes
-from ._settings import warn_of_differences
+from ._settings import compare_settings
 from ._splits import Splits, find_splits, parse_split
-from ._times import Time, duration_ms, for_api, time_ms
+from ._times import Time, duration_ms, for_api, moves, time_ms
 from ._write import Writer
 
 if TYPE_CHECKING:
@@ -33,24 +31,8 @@ Filters = Sequence[Mapping[str, Any]]
 
 _NO_CONDITION: Any = object()
 _COMMITTED = ("isolation_level", "read_committed")
-_Read = TypeVar("_Read", bound=Callable[..., Records | Splits])
-
-
-def _warning_of_no_key(read: _Read) -> _Read:
-    """Inside the method, an explicit None looks like the default."""
-
-    @wraps(read)
-    def checked(*arguments: Any, **options: Any) -> Records | Splits:
-        given = [name for name in ("exact_key", "key") if name in options]
-        if given and all(options[name] is None for name in given):
-            warn_once(f"{given[0]}=None selects the records of all keys. If you mean that, leave it out.")
-        if options.get("split", "") is None:
-            warn_once("split=None reads the whole topic. If you mean that, leave it out.")
-        return read(*arguments, **options)
-
-    return cast(_Read, checked)
-
-
+# The default of each option that selects records. None is refused, because a missing variable would select more.
+_ALL: Any = type("All", (), {"__repr__": lambda _: "ALL"})()
 _DEFAULT_PARTITIONS = type("Default", (int,), {})(1)
 
 
@@ -89,8 +71,7 @@ class Tidemark:
         `form` fixes the type of all values that are written and read. With a subject, the server encodes each value
         or key with its latest schema.
         """
-        warning = f'A text for {name} is valid JSON, so a read parses it: "1.10" gives a number. To keep texts, use form="text".'
-        return Topic(self._http, name, Encoder(checked_form(form), subject, key_subject, warning))
+        return Topic(self._http, name, Encoder(checked_form(form), subject, key_subject))
 
     def request(self, method: str, path: str, body: Any = None, *, root: bool = False) -> Any:
         """Calls any route, and returns its JSON. The path is below the cluster; with `root`, as for schemas, it is not."""
@@ -116,9 +97,9 @@ class Topic:
         retention: str | timedelta | None = None,
         configs: Mapping[str, str] | None = None,
     ) -> None:
-        """Creates the topic, unless it exists. `retention` is a time such as "30d", or "forever"; by default 7 days.
+        """Creates the topic, unless it exists. `retention` is a time such as "30d", or "forever".
 
-        It changes no topic that exists, but warns of each given setting that differs.
+        It changes no topic that exists. It raises an error if that keeps less than is asked for, and warns of other differences.
         """
         settings = {**(configs or {}), **({} if retention is None else {"retention.ms": _retention_ms(retention)})}
         entries = [{"name": name, "value": str(value)} for name, value in settings.items()]
@@ -129,9 +110,7 @@ class Topic:
         except TidemarkError as error:
             if error.kafka_error != "TOPIC_ALREADY_EXISTS" and not (error.status == 403 and self._is_visible()):
                 raise
-            warn_of_differences(
-                self._http, self.name, -1 if partitions is _DEFAULT_PARTITIONS else partitions, settings
-            )
+            compare_settings(self._http, self.name, -1 if partitions is _DEFAULT_PARTITIONS else partitions, settings)
 
     # The default stays 1, but is told from a 1 that the caller has given.
     create.__defaults__ = (_DEFAULT_PARTITIONS, None, None)
@@ -183,31 +162,30 @@ class Topic:
             raise TypeError("A producer takes no key of yours, because its requests differ from run to run.")
         return Producer(Writer(self._http, self._path, idempotency_key), self._encoder, linger_ms)
 
-    @_warning_of_no_key
     def read(
         self,
-        start: Time | None = None,
-        end: Time | None = None,
+        start: Time = _ALL,
+        end: Time = _ALL,
         *,
         cursor: str | bytes | None = None,
-        search: str | None = None,
-        key: Any = None,
-        exact_key: Any = None,
-        filters: Filters | None = None,
+        search: str = _ALL,
+        key: Any = _ALL,
+        exact_key: Any = _ALL,
+        filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
-        partition: int | None = None,
+        partition: int = _ALL,
         newest_first: bool = False,
         limit: int | None = None,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
-        split: str | None = None,
+        split: str = _ALL,
     ) -> Records:
         """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
 
         `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
         `decimal_mark` says how `compare` in `filters` reads texts: "point" for 1,200.5, or "comma" for 1.200,5.
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
-        With the `cursor` of an earlier read, it goes on from there to the present end, with that read's search.
+        With the `cursor` of an earlier read, it goes on from there to the present end. Select what that read did, or nothing.
         If both reads are `newest_first`, it goes on with the older records.
         With a text of `splits` as `split`, it reads that part, and takes only `limit` and `on_lost` beside it.
         """
@@ -215,27 +193,28 @@ class Topic:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
         query = _query(start, search, self._keys(key, exact_key), filters, decimal_mark, partition, read_committed)
         query |= _end_and_order(end, newest_first)
-        if split is not None:
+        if _is_given(split=split):
             _refuse_beside_a_split(query, cursor)
             pages = Pages(self._http, self._path, is_split=True)
             return Records(pages, parse_split(self.name, split), self._encoder.form, on_lost, False, limit)
-        if cursor and end is not None and not newest_first:
+        if cursor and "to" in query and not newest_first:
             raise ValueError("A read with a cursor has no end, unless it is newest first.")
-        first = parse_cursor(self.name, cursor, query) if cursor else Cursor(self.name, query, None, {}, True)
+        first = Cursor(self.name, query, None, {}, True)
+        if cursor:
+            first = parse_cursor(self.name, cursor, _fixed(query, start, end))
         return Records(Pages(self._http, self._path), first, self._encoder.form, on_lost, False, limit)
 
-    @_warning_of_no_key
     def splits(
         self,
-        start: Time | None = None,
-        end: Time | None = None,
+        start: Time = _ALL,
+        end: Time = _ALL,
         *,
-        search: str | None = None,
-        key: Any = None,
-        exact_key: Any = None,
-        filters: Filters | None = None,
+        search: str = _ALL,
+        key: Any = _ALL,
+        exact_key: Any = _ALL,
+        filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
-        partition: int | None = None,
+        partition: int = _ALL,
         newest_first: bool = False,
         read_committed: bool = True,
     ) -> Splits:
@@ -243,18 +222,17 @@ class Topic:
         query = _query(start, search, self._keys(key, exact_key), filters, decimal_mark, partition, read_committed)
         return find_splits(Pages(self._http, self._path), self.name, query | _end_and_order(end, newest_first))
 
-    @_warning_of_no_key
     def follow(
         self,
-        start: Time | None = None,
+        start: Time = _ALL,
         *,
         cursor: str | bytes | None = None,
-        search: str | None = None,
-        key: Any = None,
-        exact_key: Any = None,
-        filters: Filters | None = None,
+        search: str = _ALL,
+        key: Any = _ALL,
+        exact_key: Any = _ALL,
+        filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
-        partition: int | None = None,
+        partition: int = _ALL,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
         max_wait_ms: int = 0,
@@ -263,18 +241,16 @@ class Topic:
         """Works like `read`, and goes on with new records. With `start="latest"`, it yields only those that
         are appended after this call.
 
-        A record's `cursor` goes on after that record, with the start and the search of the first call.
+        A record's `cursor` goes on after that record. Select what the first call did, or nothing.
         With `max_wait_ms`, each request waits for records: that is free on a server, but not on Lambda.
         With `keep_trying`, an outage of any length only gives warnings.
         """
         keys = self._keys(key, exact_key)
+        token = "latest" if start == "latest" else None
+        query = _query(_ALL if token else start, search, keys, filters, decimal_mark, partition, read_committed)
+        first = Cursor(self.name, query, token, {}, True)
         if cursor:
-            query = _query(None, search, keys, filters, decimal_mark, partition, read_committed)
-            first = parse_cursor(self.name, cursor, query)
-        else:
-            token = "latest" if start == "latest" else None
-            query = _query(None if token else start, search, keys, filters, decimal_mark, partition, read_committed)
-            first = Cursor(self.name, query, token, {}, True)
+            first = parse_cursor(self.name, cursor, _fixed(query, start, _ALL))
         pages = Pages(self._http, self._path, max_wait_ms, keep_trying)
         records = Records(pages, first, self._encoder.form, on_lost, True)
         records._fix_start()
@@ -314,9 +290,12 @@ class Topic:
         return writer, writer.write_unless_changed(self.name, self._encoder, records, unless_changed)
 
     def _keys(self, key: Any, exact_key: Any) -> dict[str, str | None]:
-        if exact_key is not None and (key is not None or self._encoder.key_subject is not None):
+        has_key = _is_given(key=key)
+        if not _is_given(exact_key=exact_key):
+            return {"key": _key_text(key)} if has_key else {}
+        if has_key or self._encoder.key_subject is not None:
             raise ValueError("exact_key goes neither with key, nor with a key that has a schema.")
-        return {"key": None if key is None else _key_text(key), "exact_key": to_base64(exact_key)}
+        return {"exact_key": to_base64(exact_key)}
 
     def _is_visible(self) -> bool:
         try:
@@ -341,35 +320,49 @@ def _key_text(key: Any) -> str:
     return to_bytes(key).decode()
 
 
-def _end_and_order(end: Time | None, newest_first: bool) -> dict[str, Any]:
-    return ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
+def _is_given(**option: Any) -> bool:
+    ((name, value),) = option.items()
+    if value is None:
+        raise ValueError(f"{name} is None. To read without it, leave it out.")
+    return value is not _ALL
+
+
+def _end_and_order(end: Time, newest_first: bool) -> dict[str, Any]:
+    return ({"to": for_api(end)} if _is_given(end=end) else {}) | ({"order": "newest"} if newest_first else {})
+
+
+def _fixed(query: dict[str, Any], start: Time, end: Time) -> dict[str, Any]:
+    """Leaves out the times that count from now, and so differ in each run."""
+    return {name: value for name, value in query.items() if not moves({"from": start, "to": end}.get(name))}
 
 
 def _refuse_beside_a_split(query: dict[str, Any], cursor: str | bytes | None) -> None:
     if cursor:
         raise ValueError("A split goes with no cursor. Leave out one of them.")
-    options = {"from": "start", "to": "end", "order": "newest_first", "isolation_level": "read_committed"}
-    given = [options.get(name, name) for name, value in query.items() if (name, value) != _COMMITTED]
+    given = [OPTIONS.get(name, name) for name, value in query.items() if (name, value) != _COMMITTED]
     if given:
         raise ValueError(f"A split has its own selection. Give {', '.join(given)} to splits, and not to read.")
 
 
 def _query(
-    start: Time | None,
-    search: str | None,
+    start: Time,
+    search: str,
     keys: dict[str, str | None],
-    filters: Filters | None,
+    filters: Filters,
     decimal_mark: str | None,
-    partition: int | None,
+    partition: int,
     read_committed: bool,
 ) -> dict[str, Any]:
+    if _is_given(filters=filters) and not filters:
+        raise ValueError("filters has no list of patterns. To read without it, leave it out.")
+    _is_given(read_committed=read_committed)
     query = {
-        "from": None if start is None else for_api(start),
-        "search": search,
+        "from": for_api(start) if _is_given(start=start) else None,
+        "search": search if _is_given(search=search) else None,
         **keys,
-        "filters": filters,
+        "filters": None if filters is _ALL else filters,
         "decimal_mark": decimal_mark,
-        "partition": partition,
+        "partition": partition if _is_given(partition=partition) else None,
         "isolation_level": "read_committed" if read_committed else "read_uncommitted",
     }
     return {name: value for name, value in query.items() if value is not None}

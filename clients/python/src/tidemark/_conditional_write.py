@@ -14,7 +14,7 @@ from ._errors import TidemarkError
 from ._http import Http
 from ._json import parse_exactly, to_json
 from ._read import Records
-from ._write import WriteError, Writer, unwritable
+from ._write import WriteError, Writer
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -49,7 +49,7 @@ class ConditionalWriter(Writer):
             try:
                 batch.append(encoder.entry(number, record))
             except (TypeError, ValueError) as problem:
-                self.fail(number, record, unwritable(problem))
+                self.refuse(number, record, problem)
                 self.give_up(batch, "a record of its request")
                 self.raise_failure(number + 1)
         if len(batch) > _MAX_RECORDS:
@@ -97,7 +97,7 @@ class ConditionalWriter(Writer):
         while True:
             body = to_json({"entries": entries, "condition": condition}).encode()
             try:
-                return self._http.send("POST", self._path + ":batch", body, headers, True, self._http.deadline())
+                return self._http.write(self._path + ":batch", body, 0, headers, True, self._http.deadline())
             except TidemarkError as error:
                 code = error._fields.get("error_code")
                 self._may_repeat_a_call &= code not in _AFTER_KEY_LOOKUP

@@ -8,12 +8,12 @@ from typing import Any, NamedTuple
 
 from ._errors import TidemarkError
 from ._json import to_json
-from ._log import warn
 
 KEYS = ("key", "exact_key")
 # The token of a read backwards that has nothing left.
 ENDED = "ended"
-_SELECTION = ("decimal_mark", "filters", "partition", "search")
+# The options that set these fields of the API. Each other field belongs to the search.
+OPTIONS = {"from": "start", "to": "end", "order": "newest_first", "isolation_level": "read_committed"}
 
 
 class Cursor(NamedTuple):
@@ -65,7 +65,7 @@ def decode(given: str | bytes) -> Any:
 
 
 def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Cursor:
-    """`asked` is the query of this call."""
+    """`asked` is the query of this call, without the times that count from now."""
     try:
         saved = decode(given)
         saved = saved.get("back", saved)
@@ -82,11 +82,13 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
             if cursor.is_backward
             else "The cursor goes forwards, so its read is not newest first. Leave out one of them."
         )
-    if any(name in asked and asked[name] != cursor.query.get(name) for name in KEYS):
-        raise TidemarkError("The cursor is not for this key. Give the key as the first read did, or no cursor.")
     plain = json.loads(to_json(asked))
-    if ignored := [name for name in _SELECTION if name in plain and plain[name] != cursor.query.get(name)]:
-        warn(f"A cursor keeps the selection of its first read, so this call ignores: {', '.join(ignored)}.")
+    # A call may leave out each time, and the whole search.
+    names = {*plain, *(cursor.query.keys() - OPTIONS.keys() if plain.keys() - OPTIONS.keys() else ())}
+    if others := sorted(OPTIONS.get(name, name) for name in names if plain.get(name) != cursor.query.get(name)):
+        raise TidemarkError(
+            f"The cursor is of a read that differs in: {', '.join(others)}. Select what that read did, or give no cursor."
+        )
     return cursor
 
 

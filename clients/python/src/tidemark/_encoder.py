@@ -8,8 +8,7 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from ._json import parse_exactly, to_json, with_digits
-from ._log import is_new, warn_once
-from ._records import Form, NewRecord, TopicRecord, encoded_headers, is_json, to_bytes
+from ._records import TEXT_HEADER, Form, NewRecord, TopicRecord, encoded_headers, needs_text_header, to_bytes
 from ._times import for_api, moves
 
 # At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change.
@@ -18,6 +17,10 @@ _RECORD_FRAME_BYTES = 24
 
 class _Stored(bytes):
     """The value of a record that was read. A copy has these bytes, in a topic of any form."""
+
+
+class _StoredText(_Stored):
+    """Such a value that has the header of a text."""
 
 
 class Entry(NamedTuple):
@@ -48,7 +51,6 @@ class Encoder(NamedTuple):
     form: Form
     subject: str | None
     key_subject: str | None
-    text_warning: str
 
     def record(self, given: Any) -> NewRecord:
         """Returns the record that a program means. What it gives beside a record replaces that part of the record."""
@@ -64,7 +66,7 @@ class Encoder(NamedTuple):
     def _copy(self, read: TopicRecord) -> NewRecord:
         stored = read.bytes
         is_exact = self.subject is None and stored is not None and not read._is_changed()
-        value = _Stored(stored or b"") if is_exact else read.value
+        value = (_StoredText if read._is_text() else _Stored)(stored or b"") if is_exact else read.value
         if stored and isinstance(value, (dict, list)) and "decoded_value" not in read._fields:
             value = with_digits(value, parse_exactly(stored))
         key = read.key if self.key_subject else read.key_bytes
@@ -74,22 +76,24 @@ class Encoder(NamedTuple):
         """Raises TypeError or ValueError if the record cannot be written."""
         value, key, headers, timestamp, partition = record
         line, size = _payload(b'{"value":', value, self.form, self.subject)
-        is_bare_text = isinstance(value, str) and self.form == "auto" and self.subject is None
-        if is_bare_text and is_new(self.text_warning) and is_json(value):
-            warn_once(self.text_warning)
+        is_text = self.subject is None and (isinstance(value, _StoredText) or needs_text_header(value, self.form))
         if key is not None:
             part, key_size = _payload(b',"key":', key, "auto", self.key_subject)
             line += part
             size += key_size
-        if headers or timestamp is not None or partition is not None:
-            others = {
+        if headers or is_text or timestamp is not None or partition is not None:
+            others: dict[str, Any] = {
                 "headers": encoded_headers(headers),
                 "timestamp": None if timestamp is None else for_api(timestamp),
                 "partition_id": partition,
             }
             part = to_json(others).encode()
-            line += b"," + part[1:-1]
+            # The frame has room for the header of a text.
             size += len(part) if headers else 0
+            if is_text:
+                others["headers"].append(TEXT_HEADER)
+                part = to_json(others).encode()
+            line += b"," + part[1:-1]
         return Entry(number, record, line + b"}", size + _RECORD_FRAME_BYTES, self)
 
 

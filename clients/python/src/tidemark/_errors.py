@@ -15,6 +15,7 @@ class TidemarkError(Exception):
         self._may_have_applied = False
         self._is_temporary = False
         self._fields: dict[str, Any] = {}
+        self._answer = b""
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Lets pickle, and so a pool of processes, pass on the subclasses, which have other constructors."""

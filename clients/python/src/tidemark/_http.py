@@ -68,6 +68,14 @@ def _lacks_files(problem: BaseException | None) -> bool:
     return problem is not None and _lacks_files(problem.__cause__ or problem.__context__)
 
 
+def _has_reports(error: TidemarkError, lines: int) -> bool:
+    """An error of the whole request looks like one report, but lacks Kafka's error, or is a denial or an outage."""
+    answer = error._answer
+    is_report = b'"kafka_error":' in answer or answer.startswith(b'{"error_code":200,')
+    has_all = answer.startswith(b'{"successes":') or (is_report and len(answer.splitlines()) == lines)
+    return has_all and error.status not in (401, 403, 429, 503)
+
+
 def is_outage(error: TidemarkError) -> bool:
     return error._is_temporary or error.status == 500
 
@@ -114,6 +122,20 @@ class Http:
         error = TidemarkError(f"{self._root} does not answer like Tidemark's HTTP API. Check the URL.")
         error._may_have_applied = True
         return error
+
+    def write(
+        self, path: str, body: bytes, lines: int, headers: dict[str, str], repeatable: bool, deadline: float
+    ) -> bytes:
+        """Returns the reports of a write, also if they come with the status of an error.
+
+        `lines` is the number of records, or 0 for the route with lists.
+        """
+        try:
+            return self.send("POST", path, body, headers, repeatable, deadline)
+        except TidemarkError as error:
+            if not _has_reports(error, lines):
+                raise
+            return error._answer
 
     def send(
         self,
@@ -257,8 +279,11 @@ class Http:
         return error
 
     def _refusal(self, call: str, status: int, answer: bytes, login: dict[str, str], date: str) -> TidemarkError:
+        may_be_reports = answer.startswith((b'{"error_code":', b'{"successes":'))
         try:
-            fields = dict(json.loads(answer))
+            # Of the reports of a write, the first stands for all.
+            fields = dict(json.loads(answer.partition(b"\n")[0] if may_be_reports else answer))
+            fields = dict((fields.get("failures") or [fields])[0]) if may_be_reports else fields
         except (ValueError, TypeError):
             fields = {}
         is_own = "error_code" in fields
@@ -283,6 +308,7 @@ class Http:
             message = f"{self._root} has answered {call} with status {status} ({reason})."
         error = TidemarkError(message, status, fields.get("kafka_error"))
         error._fields = fields if is_own else {}
+        error._answer = answer if may_be_reports else b""
         error._is_temporary = status in (429, 502, 503, 504) or (status == 500 and not is_own)
         # A gateway also answers 503 when it stops waiting for a function that goes on.
         error._may_have_applied = status >= 500 and not (status == 503 and is_own)

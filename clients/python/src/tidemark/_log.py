@@ -11,11 +11,7 @@ def warn(message: str, failure: BaseException | None = None) -> None:
     logging.getLogger("tidemark").warning("%s", message, exc_info=failure)
 
 
-def is_new(message: str) -> bool:
-    return message not in _warned and len(_warned) < _MAX_REMEMBERED
-
-
 def warn_once(message: str, detail: str = "") -> None:
     """Writes each message once in a process, also if threads race."""
-    if is_new(message) and _warned.setdefault(message, own := object()) is own:
+    if len(_warned) < _MAX_REMEMBERED and _warned.setdefault(message, own := object()) is own:
         warn(message + detail)

@@ -15,6 +15,7 @@ from ._records import NO_CURSOR, Form, TopicRecord
 OnLost = Callable[[RecordsLost], object]
 
 _PAUSE_MS = 1000
+_SECOND_LOOP = "A read is for one loop, and a second one would miss records. Keep them in a list, or read again."
 
 
 class Records(Iterator[TopicRecord]):
@@ -31,6 +32,7 @@ class Records(Iterator[TopicRecord]):
         self._can_resume = not pages.is_split and (start.is_backward or "to" not in start.query)
         self._left = limit
         self._is_ended = start.token == ENDED
+        self._is_over = False
         self._start = start
         self._page: Page = {"data": []}
         self._is_reported = True
@@ -66,13 +68,18 @@ class Records(Iterator[TopicRecord]):
         self._is_ended = True
         self._pages.cancellation.cancel()
 
+    def __iter__(self) -> Iterator[TopicRecord]:  # noqa: PYI034
+        self._require_first_loop()
+        # Unlike this object, the iterator can be passed on after it has given records, as to islice.
+        return iter(self.__next__, None)
+
     def __next__(self) -> TopicRecord:
         try:
             while (record := self._take()) is None:
                 if not self._turn_page():
                     raise StopIteration
         except BaseException:
-            self.close()
+            self._end_loop()
             raise
         return record
 
@@ -83,6 +90,15 @@ class Records(Iterator[TopicRecord]):
         self.close()
 
     def __del__(self) -> None:
+        self.close()
+
+    def _require_first_loop(self) -> None:
+        """A follower has no whole result, so its next loop may go on where one was left."""
+        if self._is_over or (self._witness.has_given_a_record and (self._is_ended or not self._follows)):
+            raise TidemarkError(_SECOND_LOOP)
+
+    def _end_loop(self) -> None:
+        self._is_over = True
         self.close()
 
     def _position(self) -> Cursor:

@@ -7,6 +7,7 @@ import re
 from binascii import a2b_base64, b2a_base64
 from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
+from enum import Enum
 from typing import Any, Literal, NamedTuple, NoReturn
 
 from ._cursor import PageCursors
@@ -21,6 +22,9 @@ Headers = Mapping[str, str | bytes | None] | Sequence[tuple[str, str | bytes | N
 _Bytes = bytes
 _BINARY = (bytes, bytearray, memoryview)
 _LIKE_JSON = re.compile(r'-?[\d.]+([eE][+-]?\d+)?|true|false|null|["\[{].*["\]}]', re.DOTALL)
+
+# This header keeps a text that is valid JSON, such as "1.10", from being parsed. Programs do not see it.
+TEXT_HEADER = {"name": "__text", "value": ""}
 
 NO_CURSOR = "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none."
 
@@ -62,7 +66,7 @@ def to_base64(data: Any, form: Form = "auto") -> str | None:
     return None if data is None else b2a_base64(to_bytes(data, form), newline=False).decode()
 
 
-def encoded_headers(headers: Headers | None) -> list[dict[str, str | None]]:
+def encoded_headers(headers: Headers | None) -> list[Mapping[str, str | None]]:
     pairs = list(headers.items() if isinstance(headers, Mapping) else headers or ())
     if any(isinstance(pair, (str, bytes, Mapping)) for pair in pairs):
         raise TypeError("Give the headers as a dictionary, or as a list of pairs.")
@@ -70,20 +74,24 @@ def encoded_headers(headers: Headers | None) -> list[dict[str, str | None]]:
 
 
 def _refuse_constant(name: str) -> NoReturn:
-    raise ValueError(f"{name} is not JSON")
+    raise json.JSONDecodeError("It is not JSON", name, 0)
 
 
 _from_json = json.JSONDecoder(parse_constant=_refuse_constant).decode
 
 
-def is_json(text: str) -> bool:
-    """The pattern spares most texts the parser."""
-    if not _LIKE_JSON.fullmatch(text.strip()):
+def needs_text_header(value: Any, form: Form) -> bool:
+    """Returns whether a value is stored as a bare text that a client would parse."""
+    text = value.name if isinstance(value, Enum) and not isinstance(value, (str, int, float)) else value
+    # The pattern spares most texts the parser.
+    if not isinstance(text, str) or form == "json" or not _LIKE_JSON.fullmatch(text.strip()):
         return False
     try:
         _from_json(text)
-    except (ValueError, RecursionError):
+    except json.JSONDecodeError:
         return False
+    except (ValueError, RecursionError):
+        pass  # The parsers of other languages have other limits.
     return True
 
 
@@ -141,7 +149,7 @@ class TopicRecord:
             "delivery_count": delivery_count,
             "key": {"type": "BINARY", "data": to_base64(key)},
             "value": {"type": "BINARY", "data": to_base64(value, checked_form(form))},
-            "headers": encoded_headers(headers),
+            "headers": encoded_headers(headers) + [TEXT_HEADER] * needs_text_header(value, form),
         }
         return TopicRecord(topic, fields, form)
 
@@ -156,7 +164,7 @@ class TopicRecord:
 
     @property
     def value(self) -> Any:
-        """None for a tombstone. Else the decoded form if it has a schema, or its JSON, or its text, or its bytes."""
+        """None for a tombstone. Else the decoded form if it has a schema, the text that a client wrote, or its JSON, text or bytes."""
         if self._value is None:
             self._value = self._parsed()
             if "decoded_value" in self._fields:
@@ -167,6 +175,10 @@ class TopicRecord:
         """Returns whether the program has changed the dictionary or the list that `value` has given to it."""
         return isinstance(self._value, (dict, list)) and repr(self._value) != (self._original or repr(self._parsed()))
 
+    def _is_text(self) -> bool:
+        headers = self._fields["headers"]
+        return bool(headers) and any(header["name"] == TEXT_HEADER["name"] for header in headers)
+
     def _parsed(self) -> Any:
         stored = self._stored("value")
         if stored is None or self._form == "bytes":
@@ -175,6 +187,8 @@ class TopicRecord:
             return self.text
         if "data" in self._fields.get("decoded_value", ()):
             return self._fields["decoded_value"]["data"]
+        if self._form == "auto" and self._is_text():
+            return _text_or_bytes(stored)
         try:
             return _from_json(stored if isinstance(stored, str) else stored.decode())
         except (ValueError, RecursionError):
@@ -223,6 +237,7 @@ class TopicRecord:
             self._headers = [
                 (header["name"], None if header["value"] is None else a2b_base64(header["value"]))
                 for header in self._fields["headers"]
+                if header["name"] != TEXT_HEADER["name"]
             ]
         return self._headers
 
@@ -243,6 +258,7 @@ class TopicRecord:
         return f"<TopicRecord {self._place()}: key={self.key!r}, value={self._stored('value')!r}>"
 
     def _as_in_an_event(self) -> dict[str, Any]:
+        headers = self.headers + [(TEXT_HEADER["name"], b"")] * self._is_text()
         fields = {
             "topic": self.topic,
             "partition": self.partition,
@@ -252,7 +268,7 @@ class TopicRecord:
             "deliveryCount": self.delivery_count,
             "key": to_base64(self.key_bytes),
             "value": to_base64(self.bytes),
-            "headers": [{name: memoryview(data or b"").cast("b").tolist()} for name, data in self.headers],
+            "headers": [{name: memoryview(data or b"").cast("b").tolist()} for name, data in headers],
         }
         return {name: value for name, value in fields.items() if value is not None}
 

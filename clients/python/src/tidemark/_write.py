@@ -28,6 +28,10 @@ _OTHER_VERSION = (
     "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of"
     " its schema."
 )
+_OTHER_RECORD = (
+    "A record was not stored, because an earlier call with this idempotency key has stored another in its place."
+)
+_OTHER_NUMBER = "An earlier call with this idempotency key had another number of records."
 
 
 class WriteError(TidemarkError):
@@ -86,6 +90,8 @@ class Writer:
         self._key_of_call = self._own_key
         self._may_repeat_a_call = self._own_key is not None
         self._is_key_reused = False
+        self._has_key_other_records = False
+        self._culprit: int | None = None
         self._has_warned = False
         self._has_met_earlier_call = False
         self._is_other_record = False
@@ -149,7 +155,7 @@ class Writer:
         headers = {"Idempotency-Key": self._next_key()} if self._sends_keys else {}
         try:
             body = b"".join([entry.line for entry in batch])
-            answer = self._http.send("POST", self._path, body, headers, self._sends_keys, deadline)
+            answer = self._http.write(self._path, body, len(batch), headers, self._sends_keys, deadline)
             self.first_report = answer[: answer.find(b"\n")]
             self._has_met_earlier_call |= self._own_key is not None and b'"repeated":true' in answer
             if answer.count(b'{"error_code":200,') == len(batch) and b'"warning":' not in answer:
@@ -175,28 +181,41 @@ class Writer:
 
     def _problem(self, report: dict[str, Any]) -> TidemarkError | None:
         if report.get("content_differs"):
-            self._is_key_reused = True
+            self._is_key_reused = self._has_key_other_records = True
             if any("schema_id" in report.get(part, ()) for part in ("key", "value")):
                 return TidemarkError(_OTHER_VERSION, 409)
             self._is_other_record = True
-            return TidemarkError(report["warning"], 409)
+            return TidemarkError(_OTHER_RECORD, 409)
         if "warning" in report and not self._has_warned:
             self._has_warned = True
             warn(report["warning"])
         if report["error_code"] == 200:
             return None
-        error = TidemarkError(report.get("message", ""), report["error_code"] // 100, report.get("kafka_error"))
-        error._fields = report
         name = report.get("error_name")
-        self._is_key_reused |= name == "IDEMPOTENCY_KEY_REUSED"
-        self._has_met_earlier_call |= name in ("IDEMPOTENCY_KEY_REUSED", "IDEMPOTENCY_KEY_HAS_RECORDS")
+        is_other_number = name == "IDEMPOTENCY_KEY_REUSED"
+        self._is_key_reused |= is_other_number
+        self._has_key_other_records |= is_other_number or name == "IDEMPOTENCY_KEY_HAS_RECORDS"
+        self._has_met_earlier_call |= self._has_key_other_records
+        message = _OTHER_NUMBER if is_other_number else report.get("message", "")
+        error = TidemarkError(message, report["error_code"] // 100, report.get("kafka_error"))
+        error._fields = report
         error._may_have_applied = error.kafka_error == "REQUEST_TIMED_OUT" or error.status == 500
         error._is_temporary = error.status == 503 or error.kafka_error == "OPERATION_NOT_ATTEMPTED"
         return error
 
     def _fail(self, failures: list[tuple[Entry, TidemarkError]]) -> None:
+        """The cause is the first error of a record that has not only failed because of another one."""
+        blamed = [(entry, error) for entry, error in failures if error.kafka_error != "OPERATION_NOT_ATTEMPTED"]
+        if blamed:
+            entry, self.cause = blamed[0]
+            self._culprit = entry.number if len(blamed) == 1 and _blames_a_record(self.cause) else None
         for entry, error in failures:
             self.fail(entry.number, entry.as_sent(), error)
+
+    def refuse(self, number: int, record: NewRecord, problem: Exception) -> None:
+        """Fails a record that cannot be encoded."""
+        self._culprit = self._culprit if self.cause else number
+        self.fail(number, record, TidemarkError(f"The record cannot be written: {problem}"))
 
     def fail(self, number: int, record: NewRecord, error: TidemarkError) -> None:
         self.cause = self.cause or error
@@ -206,9 +225,9 @@ class Writer:
         else:
             self._refused[number] = str(error)
 
-    def give_up(self, entries: Iterable[Entry], culprit: str = "an earlier record") -> None:
+    def give_up(self, entries: Iterable[Entry], other: str = "an earlier record") -> None:
         for entry in entries:
-            self.fail(entry.number, entry.as_sent(), TidemarkError(f"It was not sent, because {culprit} has failed."))
+            self.fail(entry.number, entry.as_sent(), TidemarkError(f"It was not sent, because {other} has failed."))
 
     def raise_failure(self, taken: int) -> None:
         if self.cause:
@@ -218,27 +237,34 @@ class Writer:
 
     def _failure(self, cause: TidemarkError, taken: int) -> WriteError:
         kind = IdempotencyKeyReused if self._is_key_reused else WriteError
-        if self._has_met_earlier_call and not (taken == 1 and self._is_other_record):
-            advice = " An earlier call with this key has stored records, so send none of these under another key."
-            return kind(cause, taken, {}, sorted(self._failed), self._failed, advice)
-        doubt = (
-            ", but an earlier one with its key may have" if self._may_repeat_a_call and not self._is_key_reused else ""
-        )
-        advice = f" This call stored nothing{doubt}." if self._own_key and len(self._refused) == taken else ""
-        advice += " Remove the cause, and repeat the whole call." if self._own_key and taken > 1 else ""
-        return kind(cause, taken, self._refused, self._unknown, self._failed, advice)
+        if taken == 1 and self._is_other_record:
+            return kind(cause, taken, self._refused, [], self._failed, " If it is a new record, give it a new key.")
+        # An earlier call may have stored what this one could not.
+        refused, unknown = ({}, sorted(self._failed)) if self._has_met_earlier_call else (self._refused, self._unknown)
+        doubt = ", but an earlier one with its key may have" if self._may_repeat_a_call else ""
+        nothing = f" This call stored nothing{doubt}." if self._own_key and len(refused) == taken else ""
+        return kind(cause, taken, refused, unknown, self._failed, nothing + self._way_on(cause, taken, not unknown))
 
-    def finish(self, waiting: deque[Entry], bad: tuple[int, NewRecord, TidemarkError] | None) -> None:
+    def _way_on(self, cause: TidemarkError, taken: int, is_certain: bool) -> str:
+        """Names one way on, which stores no record twice."""
+        if self._has_key_other_records:
+            return " Read the topic, and write only the records that it lacks, with a new key."
+        cure = " Remove the cause" if self._culprit is None else f" Mend or leave out record {self._culprit}"
+        is_partial = is_certain and len(self._failed) < taken
+        if not self._own_key or taken == 1:
+            return f"{cure}, and write only the records that are not stored." if is_partial else ""
+        # Without the bad record, a repeated call may cut the stored records into other requests.
+        if is_partial and cause.status in (400, 404, 413, 422):
+            return f"{cure}, and write only the records that are not stored, with a new key."
+        return f"{cure}, and repeat the whole call with the same key."
+
+    def finish(self, waiting: deque[Entry], bad: tuple[int, NewRecord, Exception] | None) -> None:
         # A request that ends before the bad record would use up its key.
         while waiting and not (bad and self._own_key):
             self.store(self.take(waiting))
         if bad:
-            self.fail(*bad)
+            self.refuse(*bad)
         self.give_up(waiting, "a record of its request")
-
-
-def unwritable(problem: Exception) -> TidemarkError:
-    return TidemarkError(f"The record cannot be written: {problem}")
 
 
 def _checked_key(given: str | UUID | int) -> str:
@@ -272,7 +298,7 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
             try:
                 waiting.append(encoder.entry(taken - 1, record))
             except (TypeError, ValueError) as problem:
-                bad = (taken - 1, record, unwritable(problem))
+                bad = (taken - 1, record, problem)
                 break
             size += waiting[-1].size
             if writer.is_full(len(waiting), size):

@@ -196,6 +196,11 @@ class Records(AsyncIterator[TopicRecord]):
 
     close = aclose
 
+    def __aiter__(self) -> AsyncIterator[TopicRecord]:  # noqa: PYI034
+        if self._count:
+            self._beginning.result()._require_first_loop()
+        return _Loop(self)
+
     async def __anext__(self) -> TopicRecord:
         await self.ready()
         plain = self._beginning.result()
@@ -211,7 +216,7 @@ class Records(AsyncIterator[TopicRecord]):
                     raise StopAsyncIteration
         except Exception:
             self._turning = None
-            plain.close()
+            plain._end_loop()
             raise
         return record
 
@@ -224,6 +229,19 @@ class Records(AsyncIterator[TopicRecord]):
 
     def __del__(self) -> None:
         self._beginning.add_done_callback(lambda begun: None if begun.exception() else begun.result().close())
+
+
+class _Loop(AsyncIterator[TopicRecord]):
+    """Unlike the read itself, this can be passed on after it has given records."""
+
+    def __init__(self, records: Records) -> None:
+        self._records = records
+
+    async def __anext__(self) -> TopicRecord:
+        return await anext(self._records)
+
+    async def aclose(self) -> None:
+        await self._records.aclose()
 
 
 class Producer:

@@ -22,6 +22,7 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RetentionWarnings;
 import io.tidemark.produce.WriteCondition;
+import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
@@ -43,7 +44,9 @@ import org.apache.kafka.common.resource.ResourceType;
 /** HTTP operations that append records, which are sent as JSON, as one bare value, or as a batch of Kafka. */
 final class ProduceRoutes {
     private static final int MULTI_STATUS = 207;
+    private static final int NOT_ATTEMPTED = 409;
     private static final int UNAVAILABLE = 503;
+    private static final int OUTCOME_UNKNOWN = 504;
     private static final HttpError KEY_OF_OTHER_RECORD = new HttpError(
             42200,
             "This record was not stored: an earlier request with the same Idempotency-Key or sequence number has stored"
@@ -73,7 +76,7 @@ final class ProduceRoutes {
             ProduceRequestJson body =
                     ProduceRequestJson.readStream(request, service.clock().millis(), encoder);
             var answers = produce(request, body, topic);
-            return ApiReply.json(200, replyJson(topic, answers).stream(body.records(), answers));
+            return ApiReply.json(status(answers, 200), replyJson(topic, answers).stream(body.records(), answers));
         }
     }
 
@@ -86,7 +89,8 @@ final class ProduceRoutes {
                 return conditionalBatch(request, body, body.condition().get());
             }
             var answers = produce(request, body, topic);
-            return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
+            return ApiReply.json(
+                    status(answers, MULTI_STATUS), replyJson(topic, answers).batch(body, answers));
         }
     }
 
@@ -108,10 +112,31 @@ final class ProduceRoutes {
         }
         var answers = WriteConditionJson.resultsOf(outcome);
         count(invocation, answers);
-        return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
+        return ApiReply.json(
+                status(answers, MULTI_STATUS), replyJson(topic, answers).batch(body, answers));
     }
 
-    /** Unlike the routes for several records, this one answers with status 200 only if the record is in the log. */
+    /** Returns the usual status if any record is in the log. Else a doubt comes first, and then the first cause. */
+    private static int status(List<ResultOrError<RecordAppendResult>> answers, int usual) {
+        int status = 0;
+        for (ResultOrError<RecordAppendResult> answer : answers) {
+            int own = KEY_OF_OTHER_RECORD.status();
+            if (answer instanceof ResultOrError.Failure<RecordAppendResult> refused) {
+                if (refused.details().error() == KafkaError.OPERATION_NOT_ATTEMPTED) {
+                    continue;
+                }
+                // Status 503 would invite the sender to store the record a second time.
+                own = refused.details().equals(BatchAppendResult.OUTCOME_UNKNOWN)
+                        ? OUTCOME_UNKNOWN
+                        : HttpErrorConverter.problem(refused.details()).status();
+            } else if (!HttpErrorConverter.valueOf(answer).differs()) {
+                return usual;
+            }
+            status = status == 0 || own >= 500 ? Math.max(status, own) : status;
+        }
+        return status == 0 ? NOT_ATTEMPTED : status;
+    }
+
     private ApiReply value(ApiRequest request) {
         TopicName topic = request.topic();
         ProduceRequestJson body =

@@ -2,6 +2,7 @@ package io.tidemark.produce;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.NewRecord;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
@@ -21,6 +23,10 @@ final class PartitionRecords {
     private static final KafkaErrorDetails AFTER_FAILED_PART = new KafkaErrorDetails(
             KafkaError.OPERATION_NOT_ATTEMPTED,
             "The record was not stored, because an earlier record for its partition has failed. Send it again.");
+
+    private static final KafkaErrorDetails BESIDE_INVALID_RECORD = new KafkaErrorDetails(
+            KafkaError.OPERATION_NOT_ATTEMPTED,
+            "The record was not stored, because another record of its request is refused. Send it again.");
 
     private final int partition;
     private final boolean isOneBatch;
@@ -116,6 +122,21 @@ final class PartitionRecords {
                             : ResultOrError.failure(own.error(), own.message()));
         }
         keep(List.of());
+    }
+
+    /** Fails all records of a request that has an invalid one. Only those that are to blame get another error. */
+    void requestRefused(ResultOrError<?> own) {
+        KafkaErrorDetails failure = own instanceof ResultOrError.Failure<?> refused
+                        && !refused.details().name().equals(Optional.of(ErrorName.TOO_MANY_RECORDS))
+                ? refused.details()
+                : BESIDE_INVALID_RECORD;
+        partFailed(
+                failure.recordErrors().isEmpty()
+                        ? failure
+                        : new KafkaErrorDetails(
+                                BESIDE_INVALID_RECORD.error(),
+                                BESIDE_INVALID_RECORD.message(),
+                                failure.recordErrors()));
     }
 
     private void keep(List<IndexedRecord> unanswered) {

@@ -37,9 +37,9 @@ import java.util.function.IntFunction;
  * Invalid records are rejected, and the valid records are appended. Records that exceed one batch become several, which
  * are appended one after the other. Thread-safe.
  *
- * <p>In an idempotent request, nothing is appended to a partition if one of its records is invalid. The client can then
- * correct that record and safely resend the whole request. Its records are never split; see
- * docs/internals/append.md#why.
+ * <p>In an idempotent request, nothing is appended if one of its records is invalid. The client can then correct that
+ * record or leave it out, and safely resend the request. Its records are never split, because the parts could differ
+ * between two tries.
  */
 public final class RecordProduceService {
     private final BatchProduceService append;
@@ -104,11 +104,37 @@ public final class RecordProduceService {
     private void appendNextParts(ProduceRecordsRequest request, Topic topic, List<PartitionRecords> groups) {
         List<ResultOrError<PendingBatch>> batches =
                 groups.stream().map(group -> batch(request, topic, group)).toList();
+        if (batches.stream().anyMatch(RecordProduceService::hasInvalidRecord) && isKeyUnused(request, topic, groups)) {
+            for (int i = 0; i < groups.size(); i++) {
+                groups.get(i).requestRefused(batches.get(i));
+            }
+            return;
+        }
         List<ResultOrError<BatchAppendResult>> produced =
                 append.begin(batches, Optional.empty()).get();
         for (int i = 0; i < groups.size(); i++) {
             answerPart(groups.get(i), batches.get(i), produced.get(i));
         }
+    }
+
+    /** A batch with too many records does not count: clients send its halves under further keys. */
+    private static boolean hasInvalidRecord(ResultOrError<PendingBatch> batch) {
+        return batch instanceof ResultOrError.Failure<PendingBatch> refused
+                && (!refused.details().recordErrors().isEmpty()
+                        || (isTooLarge(refused) && refused.details().name().isEmpty()));
+    }
+
+    /** Returns false if that is not certain. Records that an earlier try has stored must get their offsets. */
+    private boolean isKeyUnused(ProduceRecordsRequest request, Topic topic, List<PartitionRecords> groups) {
+        List<Integer> numbers = groups.stream()
+                .map(PartitionRecords::partition)
+                .filter(number -> number < topic.partitionCount())
+                .toList();
+        return request.idempotencyKey().isPresent()
+                && PartitionErrorConverter.guard(
+                                new TopicPartition(topic.name(), numbers.get(0)),
+                                () -> ResultOrError.of(findKey(request, topic, numbers)))
+                        .equals(ResultOrError.of(Optional.empty()));
     }
 
     /** Appends all records to one partition as one batch, if the check allows it. */
@@ -262,20 +288,24 @@ public final class RecordProduceService {
         return prepared;
     }
 
-    /** Names the error TOO_MANY_RECORDS only if each record fits alone, because clients then halve the request. */
+    /** Names an invalid record first. Otherwise a client would store some halves before it meets that record. */
     private KafkaErrorDetails whyNotOneBatch(
             ProduceRecordsRequest request, Topic topic, PartitionRecords group, int fitting) {
         List<NewRecord> records = group.part();
         int maxBytes = topic.config().batchRules().maxBatchSizeBytes();
         String limit = "; max.message.bytes is " + maxBytes + ". ";
         for (int i = 0; i < records.size(); i++) {
-            List<NewRecord> alone = records.subList(i, i + 1);
-            // No codec doubles a batch.
-            if (BatchWriter.countFitting(alone, maxBytes / 2) == 0 && isTooLarge(write(request, topic, alone))) {
-                String text = "Record " + (i + 1) + " of the " + records.size() + " for partition " + group.partition()
-                        + " is too large, with " + records.get(i).payloadBytes() + " bytes" + limit
+            ResultOrError<ValidatedBatch> alone = write(request, topic, records.subList(i, i + 1));
+            String name = "Record " + (i + 1) + " of the " + records.size() + " for partition " + group.partition();
+            if (isTooLarge(alone)) {
+                String text = name + " is too large, with " + records.get(i).payloadBytes() + " bytes" + limit
                         + "Raise that, or leave the record out.";
-                return new KafkaErrorDetails(KafkaError.MESSAGE_TOO_LARGE, text);
+                return errorOfRecord(i, KafkaError.MESSAGE_TOO_LARGE, text);
+            }
+            if (alone instanceof ResultOrError.Failure<ValidatedBatch> refused
+                    && !refused.details().recordErrors().isEmpty()) {
+                RecordError own = refused.details().recordErrors().get(0);
+                return errorOfRecord(i, own.error(), name + " is invalid: " + own.message());
             }
         }
         String text = "Only the first " + fitting + " of the " + records.size() + " records for partition "
@@ -285,8 +315,12 @@ public final class RecordProduceService {
         return new KafkaErrorDetails(KafkaError.MESSAGE_TOO_LARGE, text).named(ErrorName.TOO_MANY_RECORDS);
     }
 
-    private static boolean isTooLarge(ResultOrError<ValidatedBatch> prepared) {
-        return prepared instanceof ResultOrError.Failure<ValidatedBatch> refused
+    private static KafkaErrorDetails errorOfRecord(int index, KafkaError error, String text) {
+        return new KafkaErrorDetails(error, text, List.of(new RecordError(index, error, text)));
+    }
+
+    private static boolean isTooLarge(ResultOrError<?> prepared) {
+        return prepared instanceof ResultOrError.Failure<?> refused
                 && refused.details().recordErrors().isEmpty()
                 && Set.of(KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE)
                         .contains(refused.details().error());

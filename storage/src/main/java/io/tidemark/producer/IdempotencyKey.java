@@ -26,13 +26,13 @@ public final class IdempotencyKey {
 
     public static final KafkaErrorDetails REUSED = new KafkaErrorDetails(
                     KafkaError.INVALID_REQUEST,
-                    "An earlier request with this Idempotency-Key had another number of records. Repeat that request unchanged,"
-                            + " or choose a new key.")
+                    "An earlier request with this Idempotency-Key had another number of records, and may have stored some of"
+                            + " these. Send only those that the topic lacks, with a new key.")
             .named(ErrorName.IDEMPOTENCY_KEY_REUSED);
 
     private IdempotencyKey() {}
 
-    /** Returns the error for a request that is invalid, but whose key has stored records. It begins like {@link #REUSED}. */
+    /** Returns the error for a request that is invalid, but whose key has stored records. */
     public static KafkaErrorDetails refusedRepetition(KafkaErrorDetails reason) {
         return new KafkaErrorDetails(
                         KafkaError.INVALID_REQUEST,

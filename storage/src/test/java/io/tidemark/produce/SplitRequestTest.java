@@ -187,8 +187,10 @@ final class SplitRequestTest {
 
         List<ResultOrError<RecordAppendResult>> results = env.process().produceRecords(withKey(records));
 
-        assertThat(outcomes(results)).containsOnly(KafkaError.MESSAGE_TOO_LARGE.name());
-        assertThat(results.get(0)).asString().contains("Record 5 of the 6 for partition 0 is too large");
+        assertThat(outcomes(results))
+                .containsOnly(KafkaError.MESSAGE_TOO_LARGE.name(), KafkaError.OPERATION_NOT_ATTEMPTED.name())
+                .containsOnlyOnce(KafkaError.MESSAGE_TOO_LARGE.name());
+        assertThat(results.get(4)).asString().contains("Record 5 of the 6 for partition 0 is too large");
         assertThat(results).asString().doesNotContain("Only the first");
     }
 

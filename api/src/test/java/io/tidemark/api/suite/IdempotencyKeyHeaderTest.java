@@ -65,7 +65,10 @@ abstract class IdempotencyKeyHeaderTest {
     }
 
     private void assertError(String key, String records, String name, String sentence) {
-        JsonNode error = send("/records", key, records).values().get(0);
+        JsonNode error = send("/records", key, records).values().stream()
+                .filter(report -> report.has("error_name"))
+                .findFirst()
+                .orElseThrow();
 
         assertThat(error.path("message").asText()).contains(sentence);
         assertThat(error.path("error_name").asText()).isEqualTo(name);
@@ -118,6 +121,55 @@ abstract class IdempotencyKeyHeaderTest {
         assertThat(api.post(ORDERS + "/records", record.repeat(5_000)).values())
                 .extracting(report -> report.path("offset").longValue())
                 .isEqualTo(LongStream.range(4_033, 9_033).boxed().toList());
+    }
+
+    @Test
+    void requestWhoseKeyHasStoredOtherContentInEachPlaceHasStatus422() {
+        String record = "{\"value\":{\"type\":\"STRING\",\"data\":\"%s\"}}";
+        send("/records", "order 9", record.formatted("tea"));
+
+        HttpAnswer other = send("/records", "order 9", record.formatted("milk"));
+
+        assertThat(other.status()).isEqualTo(422);
+        assertThat(other.json().path("content_differs").asBoolean()).isTrue();
+        assertThat(send("/records", "order 9", record.formatted("tea")).status())
+                .isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_048_576})
+    void oneInvalidRecordRefusesAllPartitionsAndLeavesTheKeyUnused(int maxBytes) {
+        api.post(
+                ORDERS + "/configs:alter",
+                "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"" + maxBytes + "\"}]}");
+        String before = "{\"partition_id\":0}" + "{\"partition_id\":1}".repeat(9);
+
+        HttpAnswer refused =
+                send("/records", "job", before + "{\"partition_id\":1,\"timestamp\":\"2036-01-01T00:00Z\"}");
+
+        assertThat(refused.status()).isEqualTo(422);
+        List<String> errors = refused.values().stream()
+                .map(report -> report.path("kafka_error").asText())
+                .toList();
+        assertThat(errors.subList(0, 10)).containsOnly("OPERATION_NOT_ATTEMPTED");
+        assertThat(errors.get(10)).isEqualTo("INVALID_TIMESTAMP");
+        assertThat(recordCount()).isZero();
+        assertThat(send("/records", "job", TWO_PARTITIONS).status()).isEqualTo(200);
+        assertThat(recordCount()).isEqualTo(2);
+    }
+
+    @Test
+    void invalidRecordDoesNotHideWhatItsKeyHasStoredInAnotherPartition() {
+        send("/records", "job", "{\"partition_id\":0}{\"partition_id\":7}");
+
+        HttpAnswer again =
+                send("/records", "job", "{\"partition_id\":0}{\"partition_id\":1,\"timestamp\":\"2036-01-01T00:00Z\"}");
+
+        assertThat(again.status()).isEqualTo(200);
+        assertThat(again.values())
+                .extracting(report -> report.path("error_code").asInt())
+                .containsExactly(200, 42200);
+        assertThat(recordCount()).isOne();
     }
 
     @Test

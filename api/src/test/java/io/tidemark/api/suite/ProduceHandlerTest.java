@@ -84,6 +84,28 @@ abstract class ProduceHandlerTest {
         assertThat(reports.get(3).path("offset").longValue()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        nothing | "partition_id":0                   | 404 | UNKNOWN_TOPIC_OR_PARTITION
+        orders  | "partition_id":7                   | 404 | UNKNOWN_TOPIC_OR_PARTITION
+        orders  | "timestamp":"2036-01-01T00:00Z"    | 422 | INVALID_TIMESTAMP
+        orders  | "key":{"type":"STRING","data":"%s"} | 413 | MESSAGE_TOO_LARGE
+        """)
+    void requestThatStoresNothingHasTheStatusOfItsErrorAndEachReport(
+            String topic, String fields, int status, String error) {
+        String record = fields.formatted("x".repeat(1_100_000));
+        String path = TOPICS + "/" + topic + "/records";
+
+        HttpAnswer lines = api.post(path, ("{" + record + "}").repeat(2));
+        HttpAnswer lists = api.post(path + ":batch", "{\"entries\":[{\"id\":\"a\"," + record + "}]}");
+
+        assertThat(List.of(lines.status(), lists.status())).containsOnly(status);
+        assertThat(lines.values()).hasSize(2);
+        assertThat(lines.values().get(0).path("kafka_error").asText()).isEqualTo(error);
+        assertThat(lists.json().path("successes")).isEmpty();
+        assertThat(lists.json().at("/failures/0/kafka_error").asText()).isEqualTo(error);
+    }
+
     @Test
     void produceWithEntriesListReturnsEachResultWithTheIdOfItsEntry() {
         HttpAnswer answer = api.post(BATCH, """

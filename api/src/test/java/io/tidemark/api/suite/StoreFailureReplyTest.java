@@ -73,12 +73,13 @@ abstract class StoreFailureReplyTest {
     }
 
     @Test
-    void unknownOutcomeOfAWriteReturnsStatus200WithAnErrorInTheBody() {
+    void unknownOutcomeOfAWriteReturnsStatus504WithItsReport() {
         loseReplyToTheFirstAppend();
 
         HttpAnswer unknown = api.post(RECORDS, "{\"partition_id\":0}");
 
-        assertThat(unknown.status()).isEqualTo(200);
+        assertThat(unknown.status()).isEqualTo(504);
+        assertThat(unknown.headers()).doesNotContainKey("retry-after");
         assertThat(unknown.json().path("message").textValue()).contains("not known whether");
     }
 

@@ -91,7 +91,7 @@ final class Probes {
         for (int ms : List.of(20, 10, 30)) {
             entries.add(record(SMALL, "STRING", "tea").put("timestamp", startMs + ms));
         }
-        write(post("/records", entries));
+        write(post("/records", entries), entries.size());
     }
 
     void writeLarge() {
@@ -332,9 +332,13 @@ final class Probes {
         }
     }
 
-    /** Returns the offset of the first record. The records of a call share one batch, and so its fate. */
     private long write(ApiCall call) {
-        JsonNode report = api.json(call);
+        return write(call, 1);
+    }
+
+    /** Returns the offset of the first record. The records of a call share one batch, and so its fate. */
+    private long write(ApiCall call, int records) {
+        JsonNode report = api.parse(api.reports(call, records));
         if (report.path("error_code").asInt() != 200) {
             String message =
                     "The record was not stored: " + report.path("message").asText("no reason is given.");

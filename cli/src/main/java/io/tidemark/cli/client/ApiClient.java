@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 
 /** Calls the HTTP API of a server or an API Gateway. Methods throw {@link CommandFailure}. Thread-safe. */
@@ -135,7 +136,7 @@ public final class ApiClient {
 
     private String findCluster() {
         try {
-            String id = parse(send(base + CLUSTERS, ApiCall.get("")))
+            String id = parse(send(base + CLUSTERS, ApiCall.get(""), Answer::isSuccess))
                     .at("/data/0/cluster_id")
                     .asText();
             if (id.isEmpty()) {
@@ -162,7 +163,16 @@ public final class ApiClient {
 
     /** Returns the body of the answer. */
     public byte[] bytes(ApiCall call) {
-        return send(prefix, call);
+        return send(prefix, call, Answer::isSuccess);
+    }
+
+    /**
+     * Returns the reports of a write, also if they come with the status of an error.
+     *
+     * @param lines the number of records, or 0 for the route with lists
+     */
+    public byte[] reports(ApiCall write, int lines) {
+        return send(prefix, write, answer -> answer.isSuccess() || answer.hasReports(lines));
     }
 
     /** Sends a call once, with a path from the root. Returns the answer, also an error of Tidemark other than 401. */
@@ -237,7 +247,7 @@ public final class ApiClient {
         }
     }
 
-    private byte[] send(String prefix, ApiCall call) {
+    private byte[] send(String prefix, ApiCall call, Predicate<Answer> isResult) {
         Outcome outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
         // A quota can ask for more time or attempts than an outage gets. The attempt has had no effect.
         while (outcome.answer().filter(this::isOverQuota).isPresent()) {
@@ -250,7 +260,7 @@ public final class ApiClient {
             outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
         }
         Answer answer = answerOf(outcome);
-        if (answer.isSuccess()) {
+        if (isResult.test(answer)) {
             return answer.body();
         }
         boolean isOutage = outcome.isTemporary() && (call.isRepeatable() || !outcome.mayHaveApplied());

@@ -76,9 +76,11 @@ final class ConditionalWrite {
     private JsonNode post() {
         while (true) {
             try {
-                return api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:batch", body)
-                        .withHeader("Idempotency-Key", idempotencyKey)
-                        .repeatable());
+                return api.parse(api.reports(
+                        ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:batch", body)
+                                .withHeader("Idempotency-Key", idempotencyKey)
+                                .repeatable(),
+                        /* lines= */ 0));
             } catch (ApiRefusal e) {
                 if (e.body().path("error_code").asInt() != UNFINISHED_CHECK) {
                     throw e;

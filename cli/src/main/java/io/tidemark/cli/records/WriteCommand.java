@@ -243,11 +243,11 @@ public final class WriteCommand implements Callable<Integer> {
                 requestHeaders,
                 Bytes.utf8(String.join("\n", records)),
                 true);
-        List<JsonNode> results = post(api, call);
+        List<JsonNode> results = post(api, call, records.size());
         if (written == 0
                 && results.get(0).path("kafka_error").asText().equals("UNKNOWN_TOPIC_OR_PARTITION")
                 && createTopic(api)) {
-            results = post(api, call);
+            results = post(api, call, records.size());
         }
         if (records.size() > 1
                 && results.stream()
@@ -272,9 +272,9 @@ public final class WriteCommand implements Callable<Integer> {
     }
 
     /** Returns the results of the records. A record that does not fit its schema refuses them all, with one result. */
-    private List<JsonNode> post(ApiClient api, ApiCall call) {
+    private List<JsonNode> post(ApiClient api, ApiCall call, int count) {
         try {
-            return Bytes.wrap(api.bytes(call))
+            return Bytes.wrap(api.reports(call, count))
                     .utf8()
                     .lines()
                     .map(line -> api.parse(line.getBytes(StandardCharsets.UTF_8)))

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +86,7 @@ final class Api {
 
     JsonNode json(String method, String pathFromRoot, @Nullable Object body, boolean isRepeatable, Duration time) {
         byte[] sent = body == null ? new byte[0] : Json.text(body).getBytes(StandardCharsets.UTF_8);
-        return parse(send(method, pathFromRoot, Map.of(), sent, isRepeatable, time));
+        return parse(send(new Request(method, URI.create(root + pathFromRoot), JSON_BODY, sent, isRepeatable), time));
     }
 
     /** Sends a request below the cluster that asks the server to wait. That wait comes on top of the timeout. */
@@ -151,29 +152,31 @@ final class Api {
         return cluster;
     }
 
-    /** Returns the body of a successful answer. */
-    byte[] send(
-            String method,
-            String pathFromRoot,
-            Map<String, String> headers,
-            byte[] body,
-            boolean isRepeatable,
-            Duration time) {
+    /** Sends a write below the cluster. Returns its reports, also if they come with the status of an error. */
+    byte[] write(
+            String path, Map<String, String> headers, byte[] body, int lines, boolean isRepeatable, Duration time) {
         Map<String, String> all = new HashMap<>(headers);
         all.putAll(JSON_BODY);
-        return send(new Request(method, URI.create(root + pathFromRoot), all, body, isRepeatable), time);
+        Request request = new Request("POST", URI.create(root + cluster() + path), all, body, isRepeatable);
+        return send(request, time, answer -> answer.isSuccess() || answer.hasReports(lines));
     }
 
     private byte[] send(Request request, Duration time) {
+        return send(request, time, Answer::isSuccess);
+    }
+
+    private byte[] send(Request request, Duration time, Predicate<Answer> isResult) {
         Outcome outcome = retrier.send(request, time);
         Answer answer = outcome.answer()
                 .orElseThrow(() -> failure(explain(outcome.problem().orElseThrow()), 0, Json.object(), outcome));
-        if (answer.isSuccess()) {
+        if (isResult.test(answer)) {
             return answer.body();
         }
         JsonNode error;
         try {
-            error = Json.MAPPER.readTree(answer.body());
+            // Of the reports of a write, the first stands for all.
+            JsonNode first = Json.first(answer.body());
+            error = first.has("failures") ? first.path("failures").path(0) : first;
         } catch (IOException e) {
             error = MissingNode.getInstance();
         }

@@ -125,7 +125,7 @@ final class ConditionalWriter extends Writer {
         while (true) {
             byte[] body = Json.text(request).getBytes(StandardCharsets.UTF_8);
             try {
-                return api().send("POST", api().cluster() + path() + ":batch", headers, body, true, api().timeout());
+                return api().write(path() + ":batch", headers, body, /* lines= */ 0, true, api().timeout());
             } catch (TidemarkException e) {
                 int code = e.field("error_code").asInt();
                 mayRepeatACall &= !AFTER_KEY_LOOKUP.contains(code);

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -96,19 +98,35 @@ record Cursor(
         }
     }
 
-    /** Returns the options of a later call that differ from those of the first. */
-    List<String> ignoredOf(ObjectNode asked) {
-        return differing(asked, "decimal_mark", "filters", "partition", "search");
+    /**
+     * Throws unless a later call selects what the first one did. A call may leave out each time, and the whole search.
+     *
+     * @param asked without the times that count from now
+     */
+    void requireSelection(ObjectNode asked) {
+        Predicate<String> isSearch =
+                name -> !Set.of("from", "to", "order", "isolation_level").contains(name);
+        boolean hasSearch =
+                asked.propertyStream().anyMatch(field -> !field.getValue().isNull() && isSearch.test(field.getKey()));
+        String others = Stream.concat(asked.propertyStream(), query.propertyStream())
+                .map(Map.Entry::getKey)
+                .distinct()
+                .filter(name -> asked.hasNonNull(name) || (hasSearch && isSearch.test(name) && query.hasNonNull(name)))
+                .filter(name -> !asked.path(name).equals(Cursor::compare, query.path(name)))
+                .map(Splits::optionOf)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        if (!others.isEmpty()) {
+            throw new TidemarkException("The cursor is of a read that differs in: " + others
+                    + ". Select what that read did, or give no cursor.");
+        }
     }
 
-    boolean lacksKeyOf(ObjectNode asked) {
-        return !differing(asked, "key", "exact_key").isEmpty();
-    }
-
-    private List<String> differing(ObjectNode asked, String... names) {
-        return Stream.of(names)
-                .filter(name -> asked.has(name) && !asked.get(name).equals(query.get(name)))
-                .toList();
+    /** Languages spell the same number in different ways. */
+    private static int compare(JsonNode one, JsonNode other) {
+        return one.isNumber() && other.isNumber()
+                ? one.decimalValue().compareTo(other.decimalValue())
+                : one.equals(other) ? 0 : 1;
     }
 
     /** Forwards, only the API's own following gives a token at the end. */

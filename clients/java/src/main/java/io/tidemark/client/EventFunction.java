@@ -76,7 +76,7 @@ record EventFunction(RecordHandler handler, Form form, boolean rejects)
                 .ifPresent(value -> fields.put("value", Base64.getEncoder().encodeToString(value)));
         fields.put(
                 "headers",
-                record.headers().stream()
+                record.storedHeaders()
                         .map(header -> Map.of(
                                 header.getKey(), numbers(header.getValue().orElse(new byte[0]))))
                         .toList());

@@ -32,6 +32,11 @@ final class Json {
 
     private Json() {}
 
+    /** Reads the first of several values. */
+    static JsonNode first(byte[] json) throws IOException {
+        return PARTS.readTree(json);
+    }
+
     /** Reads the value at whose start the parser stands. */
     static JsonNode part(JsonParser json) throws IOException {
         return PARTS.readTree(json);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,18 +25,19 @@ public final class NewRecord {
     /** Headers, time and partition, as the API takes them. */
     private final ObjectNode others;
 
-    /** How a topic stores keys and values. The record for a test has no topic. */
-    record Encoding(Optional<String> topic, Form form, Optional<String> subject, Optional<String> keySubject) {
-        static Encoding plain(Optional<String> topic) {
-            return new Encoding(topic, Form.AUTO, Optional.empty(), Optional.empty());
-        }
+    /** How a topic stores keys and values. */
+    record Encoding(Form form, Optional<String> subject, Optional<String> keySubject) {
+        static final Encoding PLAIN = new Encoding(Form.AUTO, Optional.empty(), Optional.empty());
     }
 
     /** @param size about what the record needs in a batch */
     record Encoded(String line, int size) {}
 
     /** A key or value that was read. A copy has its bytes, unless the program has changed it or a schema encodes it. */
-    private record Read(Optional<byte[]> stored, Supplier<JsonNode> shown, BooleanSupplier isChanged) {}
+    private record Read(Optional<byte[]> stored, Supplier<JsonNode> shown, BooleanSupplier isChanged, boolean isText) {}
+
+    /** A key or value in a request. */
+    private record Part(String json, int size, boolean needsTextHeader) {}
 
     private NewRecord(@Nullable Object value, @Nullable Object key, ObjectNode others) {
         this.value = value;
@@ -59,8 +61,8 @@ public final class NewRecord {
 
     private static NewRecord copyOf(TopicRecord read) {
         NewRecord copy = new NewRecord(
-                new Read(read.bytes(), read::value, read::isChanged),
-                new Read(read.keyBytes(), read::key, () -> false),
+                new Read(read.bytes(), read::value, read::isChanged, read.isText()),
+                new Read(read.keyBytes(), read::key, () -> false, /* isText= */ false),
                 NO_OTHERS);
         for (Map.Entry<String, Optional<byte[]>> header : read.headers()) {
             copy = copy.header(header.getKey(), header.getValue());
@@ -92,22 +94,19 @@ public final class NewRecord {
 
     /** @throws IllegalArgumentException if the record cannot be written */
     Encoded encode(Encoding encoding) {
-        StringBuilder line = new StringBuilder("{\"value\":");
-        int size = FRAME_BYTES + append(line, value, encoding.form(), encoding.subject());
-        if (encoding.form() == Form.AUTO
-                && encoding.subject().isEmpty()
-                && Values.unwrapped(value) instanceof CharSequence text) {
-            encoding.topic().ifPresent(topic -> Warnings.ifJson(text.toString(), topic));
-        }
+        Part ofValue = part(value, encoding.form(), encoding.subject());
+        StringBuilder line = new StringBuilder("{\"value\":").append(ofValue.json());
+        int size = FRAME_BYTES + ofValue.size();
         if (key != null) {
-            size += append(line.append(",\"key\":"), key, Form.AUTO, encoding.keySubject());
+            Part ofKey = part(key, Form.AUTO, encoding.keySubject());
+            line.append(",\"key\":").append(ofKey.json());
+            size += ofKey.size();
         }
-        if (others.isEmpty()) {
-            return new Encoded(line.append('}').toString(), size);
-        }
-        String json = others.toString();
-        size += others.has("headers") ? Values.utf8(json).length : 0;
-        return new Encoded(line.append(',').append(json, 1, json.length()).toString(), size);
+        // The frame has room for the header of a text.
+        size += others.has("headers") ? Values.utf8(others.toString()).length : 0;
+        ObjectNode all = ofValue.needsTextHeader() ? header(Values.TEXT_HEADER, "").others : others;
+        String rest = all.isEmpty() ? "}" : "," + all.toString().substring(1);
+        return new Encoded(line.append(rest).toString(), size);
     }
 
     /** Returns the record as it was when it was encoded. The program may have used its objects for the next one. */
@@ -126,14 +125,13 @@ public final class NewRecord {
             return part.get("data");
         }
         byte[] bytes = Base64.getDecoder().decode(part.path("data").asText());
-        return new Read(Optional.of(bytes), () -> shown.apply(bytes), () -> false);
+        return new Read(Optional.of(bytes), () -> shown.apply(bytes), () -> false, /* isText= */ false);
     }
 
     /** Returns the fields that a read would give for this record. */
     JsonNode asRead(long offset, int deliveryCount) {
         ObjectNode fields = Json.object().put("partition_id", 0).put("offset", offset);
-        fields.setAll(
-                (ObjectNode) Json.parse(encode(Encoding.plain(Optional.empty())).line()));
+        fields.setAll((ObjectNode) Json.parse(encode(Encoding.PLAIN).line()));
         JsonNode time = fields.path("timestamp");
         fields.put(
                 "timestamp",
@@ -143,25 +141,25 @@ public final class NewRecord {
         return deliveryCount > 0 ? fields.put("delivery_count", deliveryCount) : fields;
     }
 
-    /** Returns the size of the data. */
-    private static int append(StringBuilder line, @Nullable Object given, Form form, Optional<String> subject) {
+    private static Part part(@Nullable Object given, Form form, Optional<String> subject) {
         if (given instanceof Read read) {
             return subject.isPresent() || read.isChanged().getAsBoolean()
-                    ? append(line, read.shown().get(), form, subject)
-                    : append(line, read.stored(), Form.BYTES, subject);
+                    ? part(read.shown().get(), form, subject)
+                    : binary(read.stored(), bytes -> read.isText());
         }
         Object data = Values.unwrapped(given);
         if (data != null && subject.isPresent()) {
             String json = Json.text(Json.object().put("subject", subject.get()).putPOJO("data", data));
-            line.append(json);
-            return Values.utf8(json).length;
+            return new Part(json, Values.utf8(json).length, /* needsTextHeader= */ false);
         }
-        Optional<byte[]> stored = Values.stored(data, form);
-        stored.ifPresentOrElse(
-                bytes -> line.append("{\"type\":\"BINARY\",\"data\":\"")
-                        .append(Base64.getEncoder().encodeToString(bytes))
-                        .append("\"}"),
-                () -> line.append("null"));
-        return stored.map(bytes -> bytes.length).orElse(0);
+        return binary(Values.stored(data, form), bytes -> Values.needsTextHeader(data, bytes, form));
+    }
+
+    private static Part binary(Optional<byte[]> stored, Predicate<byte[]> needsTextHeader) {
+        return stored.map(bytes -> new Part(
+                        "{\"type\":\"BINARY\",\"data\":\"" + Base64.getEncoder().encodeToString(bytes) + "\"}",
+                        bytes.length,
+                        needsTextHeader.test(bytes)))
+                .orElse(new Part("null", 0, /* needsTextHeader= */ false));
     }
 }

@@ -1,13 +1,15 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,10 @@ public final class Query {
     private Optional<String> cursor = Optional.empty();
     private Optional<String> split = Optional.empty();
     private boolean startsAtLatest;
+
+    /** The times in the selection that count from now, and so differ in each run. */
+    private Set<String> moving = new HashSet<>();
+
     private long limit = Long.MAX_VALUE;
     private Duration maxWait = Duration.ZERO;
     private boolean keepsTrying;
@@ -36,7 +42,7 @@ public final class Query {
 
     /** Sets the first time that is included. */
     public Query start(Instant time) {
-        return with(copy -> copy.selection.set("from", Times.forApi(time)));
+        return withTime("from", time, /* moves= */ false);
     }
 
     /**
@@ -44,30 +50,47 @@ public final class Query {
      *     returns only the records that are appended after its call.
      */
     public Query start(String time) {
-        return time.equals("latest") ? with(copy -> copy.startsAtLatest = true) : start(Times.parse(time));
+        return given(time, "start").equals("latest")
+                ? with(copy -> copy.startsAtLatest = true)
+                : withTime("from", Times.parse(time), Times.moves(time));
     }
 
     /** Sets the first time that is left out. */
     public Query end(Instant time) {
-        return with(copy -> copy.selection.set("to", Times.forApi(time)));
+        return withTime("to", time, /* moves= */ false);
     }
 
     public Query end(String time) {
-        return end(Times.parse(time));
+        return withTime("to", Times.parse(given(time, "end")), Times.moves(time));
+    }
+
+    private Query withTime(String field, Instant time, boolean moves) {
+        return with(copy -> {
+            copy.selection.set(field, Times.forApi(given(time, field.equals("to") ? "end" : "start")));
+            boolean unused = moves ? copy.moving.add(field) : copy.moving.remove(field);
+        });
+    }
+
+    /** A variable that is missing must not select more records. */
+    private static <T> T given(@Nullable T value, String option) {
+        if (value == null) {
+            throw new IllegalArgumentException(option + " is null. To read without it, leave it out.");
+        }
+        return value;
     }
 
     /** Selects the records with this text in the key, the value or a header. */
     public Query search(String text) {
-        return with(copy -> copy.selection.put("search", text));
+        return with(copy -> copy.selection.put("search", given(text, "search")));
     }
 
     public Query key(String key) {
-        return with(copy -> copy.selection.put("key", key));
+        return with(copy -> copy.selection.put("key", given(key, "key")));
     }
 
     /** Selects the records that were written with this key, such as bytes, a number or {@link TopicRecord#key()}. */
     public Query key(Object key) {
-        byte[] stored = stored(key);
+        byte[] stored = stored(given(key, "key"));
         return key(
                 Values.unwrapped(key) instanceof byte[]
                         ? "base64:" + Base64.getEncoder().encodeToString(stored)
@@ -76,7 +99,8 @@ public final class Query {
 
     /** Selects only the bytes that {@code write} stores for this key. {@code key} also finds other spellings. */
     public Query exactKey(Object key) {
-        return with(copy -> copy.selection.put("exact_key", Base64.getEncoder().encodeToString(stored(key))));
+        return with(copy ->
+                copy.selection.put("exact_key", Base64.getEncoder().encodeToString(stored(given(key, "exactKey")))));
     }
 
     private static byte[] stored(Object key) {
@@ -86,13 +110,16 @@ public final class Query {
 
     /** @param json patterns as for a subscription, such as <code>[{"value":{"city":["Oslo"]}}]</code> */
     public Query filters(String json) {
-        return with(copy -> {
-            try {
-                copy.selection.set("filters", Json.MAPPER.readTree(json));
-            } catch (JsonProcessingException e) {
-                throw new IllegalArgumentException("The filters are not JSON: " + e.getOriginalMessage(), e);
+        try {
+            JsonNode patterns = Json.MAPPER.readTree(given(json, "filters"));
+            if (!patterns.isArray() || patterns.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "filters has no list of patterns. To read without it, leave it out.");
             }
-        });
+            return with(copy -> copy.selection.set("filters", patterns));
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("The filters are not JSON: " + e.getOriginalMessage(), e);
+        }
     }
 
     /** @param mark how {@code compare} in the filters reads texts: "point" for 1,200.5, or "comma" for 1.200,5 */
@@ -127,14 +154,14 @@ public final class Query {
         return with(copy -> copy.onLost = listener);
     }
 
-    /** Goes on after the record or the read that gave the cursor, with the start and the search of the first call. */
+    /** Goes on after the record or the read that gave the cursor. Select what the first call did, or nothing. */
     public Query cursor(@Nullable String saved) {
         return with(copy -> copy.cursor = Optional.ofNullable(saved).filter(text -> !text.isEmpty()));
     }
 
     /** Reads one text of {@link Topic#splits}. It has its own selection, and goes with no cursor. */
     public Query split(String text) {
-        return with(copy -> copy.split = Optional.of(text));
+        return with(copy -> copy.split = Optional.of(given(text, "split")));
     }
 
     /** Lets each request of {@code follow} wait for records. That is free on a server, but not on Lambda. */
@@ -212,16 +239,7 @@ public final class Query {
                             ? "The cursor goes backwards. Give it only to a read that is newest first."
                             : "The cursor goes forwards, so its read is not newest first. Leave out one of them.");
         }
-        if (saved.lacksKeyOf(selection)) {
-            throw new TidemarkException(
-                    "The cursor is not for this key. Give the key as the first read did, or no cursor.");
-        }
-        String ignored = String.join(", ", saved.ignoredOf(selection));
-        if (!ignored.isEmpty()) {
-            Api.LOG.log(
-                    Level.WARNING,
-                    "A cursor keeps the selection of its first read, so this call ignores: " + ignored + ".");
-        }
+        saved.requireSelection(selection.deepCopy().without(moving));
         return saved;
     }
 
@@ -243,6 +261,7 @@ public final class Query {
         copy.cursor = cursor;
         copy.split = split;
         copy.startsAtLatest = startsAtLatest;
+        copy.moving = new HashSet<>(moving);
         copy.limit = limit;
         copy.maxWait = maxWait;
         copy.keepsTrying = keepsTrying;

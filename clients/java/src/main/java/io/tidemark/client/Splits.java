@@ -90,12 +90,17 @@ public final class Splits extends AbstractList<String> {
         return pages.fetch(request, /* mayWait= */ false).orElseThrow();
     }
 
+    /** Returns the method of {@link Query} that sets a field of the API. */
+    static String optionOf(String field) {
+        return OPTIONS.getOrDefault(field, field);
+    }
+
     /** @param asked the selection of this call, which must be the default */
     static Cursor parse(String topic, String text, ObjectNode asked) {
         String given = asked.propertyStream()
                 .filter(field -> !field.getKey().equals("isolation_level")
                         || !field.getValue().asText().equals("read_committed"))
-                .map(field -> OPTIONS.getOrDefault(field.getKey(), field.getKey()))
+                .map(field -> optionOf(field.getKey()))
                 .collect(Collectors.joining(", "));
         if (!given.isEmpty()) {
             throw new IllegalArgumentException(

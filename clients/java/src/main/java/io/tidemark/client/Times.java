@@ -61,6 +61,11 @@ final class Times {
                 + " or \"2026-05-20 16:00+02:00\"."));
     }
 
+    /** Returns whether a time counts from now, as "-1h" does. */
+    static boolean moves(String typed) {
+        return !CALENDAR.matcher(typed.strip().toLowerCase(Locale.ROOT)).matches();
+    }
+
     private static Optional<Instant> onCalendar(String text) {
         Matcher parts = CALENDAR.matcher(text);
         try {

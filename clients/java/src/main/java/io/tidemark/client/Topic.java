@@ -33,12 +33,7 @@ public final class Topic {
     private final Optional<Basis> basis;
 
     Topic(Api api, String name) {
-        this(
-                api,
-                name,
-                Encoding.plain(Optional.of(name)),
-                new Requests(true, Optional.empty(), OptionalInt.empty()),
-                Optional.empty());
+        this(api, name, Encoding.PLAIN, new Requests(true, Optional.empty(), OptionalInt.empty()), Optional.empty());
     }
 
     private Topic(Api api, String name, Encoding encoding, Requests requests, Optional<Basis> basis) {
@@ -56,16 +51,16 @@ public final class Topic {
 
     /** Fixes the type of all values that are written and read. */
     public Topic withForm(Form form) {
-        return with(new Encoding(encoding.topic(), form, encoding.subject(), encoding.keySubject()));
+        return with(new Encoding(form, encoding.subject(), encoding.keySubject()));
     }
 
     /** Lets the server encode each value with the latest schema of this subject. */
     public Topic withSubject(String subject) {
-        return with(new Encoding(encoding.topic(), encoding.form(), Optional.of(subject), encoding.keySubject()));
+        return with(new Encoding(encoding.form(), Optional.of(subject), encoding.keySubject()));
     }
 
     public Topic withKeySubject(String subject) {
-        return with(new Encoding(encoding.topic(), encoding.form(), encoding.subject(), Optional.of(subject)));
+        return with(new Encoding(encoding.form(), encoding.subject(), Optional.of(subject)));
     }
 
     private Topic with(Encoding changed) {
@@ -120,7 +115,7 @@ public final class Topic {
         return with(new LastSeen(lastOffset));
     }
 
-    /** Creates the topic with a retention of 7 days, unless it exists. Then it only warns of each given setting that differs. */
+    /** Creates the topic, unless it exists. Then it throws if that keeps less than is asked for, and warns of other differences. */
     public void create(int partitions) {
         create(partitions, Map.of());
     }
@@ -146,7 +141,7 @@ public final class Topic {
             if (!e.is("TOPIC_ALREADY_EXISTS") && !(e.status() == 403 && isVisible())) {
                 throw e;
             }
-            Warnings.ifSettingsDiffer(api, name, partitions, configs);
+            Settings.compare(api, name, partitions, configs);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A stored record. */
@@ -68,7 +69,7 @@ public final class TopicRecord {
         return Instant.ofEpochMilli(fields.timestampMs());
     }
 
-    /** Returns a null node for a tombstone. Else the decoded form if it has a schema, or its JSON, or its text, or its bytes. */
+    /** Returns a null node for a tombstone. Else the decoded form if it has a schema, the text that a client wrote, or its JSON, text or bytes. */
     public JsonNode value() {
         JsonNode known = value;
         if (known == null) {
@@ -94,6 +95,9 @@ public final class TopicRecord {
             return fields.others().path("decoded_value").path("data").deepCopy();
         }
         JsonNode plain = textOrBytes(fields.value());
+        if (form == Form.AUTO && isText()) {
+            return plain;
+        }
         Optional<JsonNode> json = Optional.ofNullable(plain.textValue()).flatMap(TopicRecord::parse);
         if (form == Form.JSON && json.isEmpty() && !plain.isNull()) {
             throw isNot("JSON");
@@ -111,7 +115,11 @@ public final class TopicRecord {
             return type.cast(text().orElseThrow());
         }
         try {
-            return Json.convert(value(), type);
+            // A program can write the JSON of an object as a text, and ask for the object.
+            Optional<JsonNode> written = isText() && !type.isAssignableFrom(String.class)
+                    ? parse(value().asText()).filter(JsonNode::isContainerNode)
+                    : Optional.empty();
+            return Json.convert(written.orElse(value()), type);
         } catch (JsonProcessingException e) {
             throw isNot("a " + type.getSimpleName() + " (" + e.getOriginalMessage() + ")");
         }
@@ -145,13 +153,24 @@ public final class TopicRecord {
 
     /** Returns the headers in their order. A name can repeat. */
     public List<Map.Entry<String, Optional<byte[]>>> headers() {
+        return storedHeaders()
+                .filter(header -> !header.getKey().equals(Values.TEXT_HEADER))
+                .toList();
+    }
+
+    /** Returns whether a client has written the value as a text, although it is valid JSON. */
+    boolean isText() {
+        JsonNode headers = fields.others().path("headers");
+        return !headers.isEmpty() && headers.findValuesAsText("name").contains(Values.TEXT_HEADER);
+    }
+
+    Stream<Map.Entry<String, Optional<byte[]>>> storedHeaders() {
         return fields.others()
                 .path("headers")
                 .valueStream()
                 .map(header -> Map.entry(
                         header.path("name").asText(),
-                        Optional.ofNullable(header.path("value").textValue()).map(Base64.getDecoder()::decode)))
-                .toList();
+                        Optional.ofNullable(header.path("value").textValue()).map(Base64.getDecoder()::decode)));
     }
 
     /** Returns how often a queue has delivered the record, this time included. */
@@ -189,7 +208,7 @@ public final class TopicRecord {
         }
     }
 
-    static Optional<JsonNode> parse(String text) {
+    private static Optional<JsonNode> parse(String text) {
         try {
             return Optional.of(Json.MAPPER.readTree(text)).filter(json -> !json.isMissingNode());
         } catch (JsonProcessingException | NumberFormatException e) {

@@ -1,5 +1,7 @@
 package io.tidemark.client;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
 import java.io.InputStream;
@@ -11,11 +13,43 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the keys, values and headers of programs into the bytes that are stored. */
 final class Values {
+    /** This header keeps a text that is valid JSON, such as "1.10", from being parsed. Programs do not see it. */
+    static final String TEXT_HEADER = "__text";
+
+    /** Spares most texts the parser. */
+    private static final Pattern LIKE_JSON =
+            Pattern.compile("(?s)-?[\\d.]+([eE][+-]?\\d+)?|true|false|null|[\"\\[{].*[\"\\]}]");
+
     private Values() {}
+
+    /** Returns whether these bytes of the data are a bare text that a client would parse. */
+    static boolean needsTextHeader(@Nullable Object data, byte[] stored, Form form) {
+        boolean isText = data instanceof CharSequence;
+        if (data == null || data instanceof byte[] || form == Form.JSON || (!isText && startsContainer(stored))) {
+            return false;
+        }
+        String text = new String(stored, StandardCharsets.UTF_8);
+        try {
+            // Jackson also makes strings of other types, such as a character or the wrapper of an id.
+            return LIKE_JSON.matcher(text.strip()).matches()
+                    && (isText || Json.text(data).startsWith("\""))
+                    && Json.MAPPER.readTree(text) != null;
+        } catch (StreamConstraintsException | NumberFormatException e) {
+            // The parsers of other languages have other limits.
+            return true;
+        } catch (JsonProcessingException e) {
+            return false;
+        }
+    }
+
+    private static boolean startsContainer(byte[] json) {
+        return json.length > 0 && (json[0] == '{' || json[0] == '[');
+    }
 
     /** @throws IllegalArgumentException if the data cannot be stored in this form */
     static Optional<byte[]> stored(@Nullable Object given, Form form) {

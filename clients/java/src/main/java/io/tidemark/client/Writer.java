@@ -16,8 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Sends the requests of one call or producer: one at a time, so that keys keep their order, and each with its own
@@ -36,6 +39,10 @@ sealed class Writer permits ConditionalWriter {
 
     private static final String OTHER_VERSION = "An earlier call with this idempotency key has stored other bytes. They"
             + " may be this record, in an earlier version of its schema.";
+    private static final String OTHER_RECORD =
+            "A record was not stored, because an earlier call with this idempotency key has stored another in its place.";
+    private static final String OTHER_NUMBER =
+            "An earlier call with this idempotency key had another number of records.";
 
     private final Api api;
     private final String path;
@@ -50,6 +57,8 @@ sealed class Writer permits ConditionalWriter {
     boolean mayRepeatACall;
     private boolean hasMetEarlierCall;
     private boolean isKeyReused;
+    private boolean hasKeyOtherRecords;
+    private OptionalLong culprit = OptionalLong.empty();
     private boolean isOtherRecord;
     private String firstReport = "";
 
@@ -166,8 +175,7 @@ sealed class Writer permits ConditionalWriter {
                     || !failures.stream().allMatch(Failure::isWorthAnotherRequest)
                     || pause.toNanos() >= endNanos - System.nanoTime()
                     || Thread.currentThread().isInterrupted()) {
-                failures.forEach(failure ->
-                        fail(failure.entry().number(), failure.entry().record(), failure.error()));
+                failAll(failures);
                 return;
             }
             Api.sleep(pause);
@@ -175,14 +183,28 @@ sealed class Writer permits ConditionalWriter {
         giveUp(batch, "an earlier record");
     }
 
+    /** The cause is the first error of a record that has not only failed because of another one. */
+    private void failAll(List<Failure> failures) {
+        List<Failure> blamed = failures.stream()
+                .filter(failure -> !failure.error().is("OPERATION_NOT_ATTEMPTED"))
+                .toList();
+        if (blamed.size() == 1 && blamesARecord(blamed.get(0))) {
+            culprit = OptionalLong.of(blamed.get(0).entry().number());
+        }
+        Stream.concat(blamed.stream().limit(1), failures.stream())
+                .forEach(failure ->
+                        fail(failure.entry().number(), failure.entry().record(), failure.error()));
+    }
+
     /** Fails a record that cannot be encoded, and the others of its request. */
     void refuse(long number, NewRecord record, IllegalArgumentException problem, Collection<Entry> others) {
+        culprit = cause.isEmpty() ? OptionalLong.of(number) : culprit;
         fail(number, record, new TidemarkException("The record cannot be written: " + problem.getMessage()));
         giveUp(others, "a record of its request");
     }
 
-    private void giveUp(Collection<Entry> entries, String culprit) {
-        TidemarkException unsent = new TidemarkException("It was not sent, because " + culprit + " has failed.");
+    private void giveUp(Collection<Entry> entries, String other) {
+        TidemarkException unsent = new TidemarkException("It was not sent, because " + other + " has failed.");
         entries.forEach(entry -> fail(entry.number(), entry.record(), unsent));
     }
 
@@ -193,15 +215,31 @@ sealed class Writer permits ConditionalWriter {
     }
 
     WriteException failure(TidemarkException first, long taken) {
-        if (hasMetEarlierCall && !(taken == 1 && isOtherRecord)) {
-            String advice =
-                    " An earlier call with this key has stored records, so send none of these under another key.";
-            return failure(first, taken, Map.of(), advice);
+        if (taken == 1 && isOtherRecord) {
+            return failure(first, taken, refused, " If it is a new record, give it a new key.");
         }
-        String doubt = mayRepeatACall && !isKeyReused ? ", but an earlier one with its key may have" : "";
-        String advice = (refused.size() == taken ? " This call stored nothing" + doubt + "." : "")
-                + (taken > 1 ? " Remove the cause, and repeat the whole call." : "");
-        return failure(first, taken, refused, settings.ownKey().isPresent() ? advice : "");
+        // An earlier call may have stored what this one could not.
+        Map<Long, String> certain = hasMetEarlierCall ? Map.of() : refused;
+        boolean hasOwnKey = settings.ownKey().isPresent();
+        String doubt = mayRepeatACall ? ", but an earlier one with its key may have" : "";
+        String nothing = hasOwnKey && certain.size() == taken ? " This call stored nothing" + doubt + "." : "";
+        return failure(first, taken, certain, nothing + wayOn(first, taken, certain.size() == failed.size()));
+    }
+
+    /** Names one way on, which stores no record twice. */
+    private String wayOn(TidemarkException first, long taken, boolean isCertain) {
+        if (hasKeyOtherRecords) {
+            return " Read the topic, and write only the records that it lacks, with a new key.";
+        }
+        String cure = culprit.isPresent() ? " Mend or leave out record " + culprit.getAsLong() : " Remove the cause";
+        boolean isPartial = isCertain && failed.size() < taken;
+        if (settings.ownKey().isEmpty() || taken == 1) {
+            return isPartial ? cure + ", and write only the records that are not stored." : "";
+        }
+        // Without the bad record, a repeated call may cut the stored records into other requests.
+        return isPartial && Set.of(400, 404, 413, 422).contains(first.status())
+                ? cure + ", and write only the records that are not stored, with a new key."
+                : cure + ", and repeat the whole call with the same key.";
     }
 
     private WriteException failure(TidemarkException first, long taken, Map<Long, String> certain, String advice) {
@@ -250,7 +288,7 @@ sealed class Writer permits ConditionalWriter {
                 .collect(Collectors.joining())
                 .getBytes(StandardCharsets.UTF_8);
         try {
-            byte[] answer = api.send("POST", api.cluster() + path, headers, body, settings.sendsKeys(), time);
+            byte[] answer = api.write(path, headers, body, batch.size(), settings.sendsKeys(), time);
             List<String> reports =
                     new String(answer, StandardCharsets.UTF_8).lines().toList();
             if (reports.size() != batch.size()) {
@@ -296,9 +334,9 @@ sealed class Writer permits ConditionalWriter {
             throw api.strangeAnswer();
         }
         if (report.path("content_differs").asBoolean()) {
-            isKeyReused = true;
+            isKeyReused = hasKeyOtherRecords = true;
             isOtherRecord = report.findValue("schema_id") == null;
-            String message = isOtherRecord ? report.path("warning").asText() : OTHER_VERSION;
+            String message = isOtherRecord ? OTHER_RECORD : OTHER_VERSION;
             return Optional.of(new TidemarkException(message, 409, "", false, false));
         }
         if (report.has("warning") && !hasWarned) {
@@ -306,13 +344,15 @@ sealed class Writer permits ConditionalWriter {
             Api.LOG.log(Level.WARNING, report.path("warning").asText());
         }
         String name = report.path("error_name").asText();
-        isKeyReused |= name.equals("IDEMPOTENCY_KEY_REUSED");
-        hasMetEarlierCall |= isKeyReused || name.equals("IDEMPOTENCY_KEY_HAS_RECORDS");
+        boolean isOtherNumber = name.equals("IDEMPOTENCY_KEY_REUSED");
+        isKeyReused |= isOtherNumber;
+        hasKeyOtherRecords |= isOtherNumber || name.equals("IDEMPOTENCY_KEY_HAS_RECORDS");
+        hasMetEarlierCall |= hasKeyOtherRecords;
         String kafkaError = report.path("kafka_error").asText();
         return code == 200
                 ? Optional.empty()
                 : Optional.of(new TidemarkException(
-                        report.path("message").asText(),
+                        isOtherNumber ? OTHER_NUMBER : report.path("message").asText(),
                         code / 100,
                         kafkaError,
                         code / 100 == 503 || kafkaError.equals("OPERATION_NOT_ATTEMPTED"),

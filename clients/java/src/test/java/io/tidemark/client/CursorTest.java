@@ -4,6 +4,7 @@ import static io.tidemark.client.ScriptedApi.fields;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -32,13 +33,15 @@ final class CursorTest {
     @Test
     void optionsThatContradictTheCursorAreNamed() {
         Query first = Query.all().start("-1h").partition(0).filters("[{\"key\":[1.50]}]");
-        Cursor cursor = Cursor.parse("t", api.topic.read(first).cursor());
+        Query again = first.cursor(api.topic.read(first).cursor());
 
-        assertThat(cursor.ignoredOf(first.start("now").firstCursor("t", false).query()))
-                .isEmpty();
-        assertThat(cursor.ignoredOf(
-                        first.partition(1).search("k").firstCursor("t", false).query()))
-                .containsExactly("partition", "search");
+        assertThat(api.topic
+                        .read(again.start("now").filters("[{\"key\":[1.5]}]"))
+                        .cursor())
+                .isNotEmpty();
+        assertThatThrownBy(() -> api.topic.read(
+                        again.partition(1).search("k").start(Instant.now().plusSeconds(1))))
+                .hasMessageContaining("differs in: partition, search, start.");
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.tidemark.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -53,10 +55,31 @@ final class JsonTest {
                         "TEXT");
     }
 
+    record Version(@JsonValue String text) {}
+
+    record Line(int count) {}
+
+    @Test
+    void eachTypeThatBecomesATextIsReadAsThatText() {
+        assertThat(TopicRecord.of(new Version("1.10")).value()).isEqualTo(TextNode.valueOf("1.10"));
+        assertThat(TopicRecord.of('7').value()).isEqualTo(TextNode.valueOf("7"));
+        assertThat(TopicRecord.of(TextNode.valueOf("null")).value(String.class)).isEqualTo("null");
+        assertThat(TopicRecord.of("9".repeat(2000)).isText()).isTrue();
+        assertThat(TopicRecord.of(7).value().isNumber()).isTrue();
+    }
+
+    @Test
+    void textWithTheJsonOfAnObjectGivesWhicheverTypeIsAskedFor() {
+        TopicRecord record = TopicRecord.of("{\"count\": 2}");
+
+        assertThat(record.value(Line.class)).isEqualTo(new Line(2));
+        assertThat(record.value(String.class)).isEqualTo("{\"count\": 2}");
+    }
+
     @Test
     void uuidIsTheSameKeyAsItsText() {
         UUID id = new UUID(1, 2);
-        var encoding = new NewRecord.Encoding(Optional.empty(), Form.AUTO, Optional.empty(), Optional.empty());
+        var encoding = NewRecord.Encoding.PLAIN;
 
         assertThat(NewRecord.of("x").key(id).encode(encoding))
                 .isEqualTo(NewRecord.of("x").key(id.toString()).encode(encoding));

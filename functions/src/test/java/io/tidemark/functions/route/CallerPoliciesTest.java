@@ -56,8 +56,15 @@ class CallerPoliciesTest {
                     route.operationId(), route.method() + route.path().text())))
             .toList();
 
-    private static final Set<String> WRITE =
-            on("orders", "getTopic", "produceRecords", "produceRecordsBatch", "produceValue", "produceBatch");
+    private static final Set<String> WRITE = on(
+            "orders",
+            "getTopic",
+            "listTopicConfigs",
+            "getTopicConfig",
+            "produceRecords",
+            "produceRecordsBatch",
+            "produceValue",
+            "produceBatch");
     private static final Set<String> READ = on(
             "orders",
             "getTopic",

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -85,6 +87,20 @@ public final class HttpTransport implements AutoCloseable {
     public record Answer(int status, byte[] body, Optional<String> user, Duration retryAfter, boolean blamesClock) {
         public boolean isSuccess() {
             return status / 100 == 2;
+        }
+
+        /**
+         * Returns whether a write has a report for each record, as it has under the status of an error if none is stored.
+         * An error of the whole request looks like one report, but lacks Kafka's error, or is a denial or an outage.
+         *
+         * @param lines the number of records, or 0 for the route with lists
+         */
+        public boolean hasReports(int lines) {
+            String text = new String(body, StandardCharsets.UTF_8);
+            boolean isReport = text.contains("\"kafka_error\":") || text.startsWith("{\"error_code\":200,");
+            return !Set.of(401, 403, 429, 503).contains(status)
+                    && (text.startsWith("{\"successes\":")
+                            || (isReport && text.lines().count() == lines));
         }
     }
 

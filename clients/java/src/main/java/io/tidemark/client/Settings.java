@@ -1,0 +1,94 @@
+package io.tidemark.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the settings that {@code create} was given with those of the topic that exists. */
+final class Settings {
+    private static final String POLICY = "cleanup.policy";
+    private static final String TIME = "retention.ms";
+
+    private Settings() {}
+
+    /**
+     * Throws if the topic keeps less than is asked for, and warns of other differences.
+     *
+     * @param partitions -1 leaves the number open, as in the API
+     */
+    static void compare(Api api, String topic, int partitions, Map<String, String> configs) {
+        String path = "/topics/" + Api.segment(topic);
+        List<String> differences = new ArrayList<>();
+        Map<String, String> asked = new HashMap<>(configs);
+        asked.values().removeIf(given -> given == null);
+        Map<String, String> found = new HashMap<>();
+        try {
+            int count = api.json("GET", path, null).path("partitions_count").asInt();
+            if (partitions != -1 && count != partitions) {
+                differences.add("partitions is " + count + ", not " + partitions);
+            }
+            JsonNode answer = asked.isEmpty() ? Json.object() : api.json("GET", path + "/configs", null);
+            for (JsonNode config : answer.path("data")) {
+                found.put(config.path("name").asText(), config.path("value").asText("unset"));
+            }
+            asked.forEach((name, given) -> {
+                String actual = found.getOrDefault(name, "unset");
+                if (!meaning(actual).equals(meaning(given))) {
+                    differences.add(name + " is " + actual + ", not " + given);
+                }
+            });
+        } catch (TidemarkException e) {
+            if (e.status() != 403) {
+                throw e;
+            }
+            differences.add("its settings cannot be compared (" + e.reason() + ")");
+        }
+        String less = keepingLess(found, asked)
+                .map(name -> name + " is " + found.get(name))
+                .collect(Collectors.joining("; "));
+        if (!less.isEmpty()) {
+            throw new TidemarkException("The topic " + topic + " exists, and keeps less than create asks for: " + less
+                    + ". Change that with \"tidemark topics configure\", or ask for what the topic has.");
+        }
+        if (!differences.isEmpty()) {
+            String all = String.join("; ", differences);
+            Api.LOG.log(Level.WARNING, "The topic " + topic + " exists, and create does not change it: " + all + ".");
+        }
+    }
+
+    /** Returns the configs that remove records which the caller wants to keep. Whoever names a time wants no other limit. */
+    private static Stream<String> keepingLess(Map<String, String> found, Map<String, String> asked) {
+        String policy = found.getOrDefault(POLICY, "");
+        String wanted = asked.getOrDefault(POLICY, "delete");
+        Map<String, String> limits = wanted.contains("delete") ? asked : Map.of(TIME, "-1");
+        Stream<String> lower = Stream.of(TIME, "retention.bytes")
+                .filter(name -> policy.contains("delete") && (limits.containsKey(TIME) || limits.containsKey(name)))
+                .filter(name -> limit(found.get(name)) < limit(limits.get(name)));
+        boolean compacts = policy.contains("compact")
+                && !wanted.contains("compact")
+                && (asked.containsKey(TIME) || asked.containsKey(POLICY));
+        return compacts ? Stream.concat(lower, Stream.of(POLICY)) : lower;
+    }
+
+    private static double limit(@Nullable String value) {
+        return value != null && meaning(value) instanceof Double number && number >= 0
+                ? number
+                : Double.POSITIVE_INFINITY;
+    }
+
+    /** The server gives numbers, flags and lists in its own spelling. */
+    private static Object meaning(String value) {
+        String text = value.strip().replaceAll("\\s*,\\s*", ",");
+        try {
+            return text.matches("(?i)true|false") ? Boolean.valueOf(text) : Double.valueOf(text);
+        } catch (NumberFormatException e) {
+            return text;
+        }
+    }
+}
