@@ -3,12 +3,16 @@ package io.tidemark.copy;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.layout.AclItem;
+import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.ProducerIdBlock;
+import io.tidemark.layout.QuotaItem;
 import io.tidemark.layout.SchemaItem;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnfinishedCopy.Phase;
 import io.tidemark.layout.UserItem;
@@ -211,15 +215,21 @@ public final class LogCopy {
         requireNone("topics, perhaps from a copy that is finished", TopicItem.range(Optional.empty(), 1));
         requireNone("schemas", ItemRangeQuery.allOf(SchemaItem.PARTITION_KEY, 1));
         requireNone("users", UserItem.range(1));
-        ItemKey ids = ProducerIdBlock.key();
-        requireNone(
-                "given out producer ids, as `tidemark check` makes it do",
-                ItemRangeQuery.ascending(ids.partitionKey(), ids.sortKey(), ids.sortKey(), 1));
+        requireNone("ACLs", AclItem.range(1));
+        requireNone("quotas", only(QuotaItem.key()));
+        requireNone("group configs or queues", GroupItem.range(1));
+        String producers = "given out producer ids, as `tidemark check` makes it do";
+        requireNone(producers, only(ProducerIdBlock.key()));
+        TransactionItem.ranges(1).forEach(range -> requireNone(producers, range));
         BucketOwnership bucket = new BucketOwnership(to.objects(), to.items());
         if (target.retry(bucket::isAnotherLogs)) {
             throw new CopyException("The target's bucket belongs to "
                     + bucket.otherOwner().orElse("another log") + ". A copy needs a bucket of its own.");
         }
+    }
+
+    private static ItemRangeQuery only(ItemKey key) {
+        return ItemRangeQuery.ascending(key.partitionKey(), key.sortKey(), key.sortKey(), 1);
     }
 
     private void requireNone(String what, ItemRangeQuery range) {

@@ -9,19 +9,24 @@ import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.delivery.SubscriptionService;
+import io.tidemark.layout.AclItem;
 import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
+import io.tidemark.layout.QuotaItem;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.migration.ReleasedSample;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
+import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -304,6 +309,26 @@ final class LogCopyTest {
         copy(StoreInterceptor.NONE);
 
         assertCopied();
+    }
+
+    @Test
+    void targetWithAclsQuotasGroupConfigsOrTransactionalIdsIsRefusedAndKeepsThem() {
+        Map<ItemKey, String> settings = Map.of(
+                new ItemKey("U", AclItem.range(1).from() + "a"),
+                "ACLs",
+                QuotaItem.key(),
+                "quotas",
+                new ItemKey(GroupItem.PARTITION_KEY, "packers"),
+                "group configs",
+                TransactionItem.key(new TransactionalId("pay")),
+                "producer ids");
+
+        settings.forEach((key, name) -> {
+            target.items().put(key, REVOKED_ITEM, List.of());
+            assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll("The target has", name);
+            assertThat(target.items().get(key)).isPresent();
+            target.items().delete(key, List.of());
+        });
     }
 
     @Test
