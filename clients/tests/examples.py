@@ -23,12 +23,12 @@ from pathlib import Path
 
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
 RECIPES = "docs/conditional-writes.md"
-PAGES += ["docs/writing.md", "docs/reference/clients.md", "docs/sources.md", "docs/copy.md", RECIPES]
+PAGES += ["docs/writing.md", "docs/reference/clients.md", "docs/sources.md", RECIPES]
 PAGES += ["docs/subscriptions.md"]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 FULL = "--full" in sys.argv
 KILLS = 20 if FULL else 5
-MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT, MAX_LINES_OF_THE_COPY = 10, 18, 15, 13
+MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT = 10, 18, 15
 MAX_LINES_OF_THE_GROUPS = 20
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
@@ -87,7 +87,6 @@ def extract(root):
         for name, code in re.findall(r"^```\w+ (\S+)\n(.*?)^```", (root / page).read_text(), re.MULTILINE | re.DOTALL):
             max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES or name.lower().startswith("account.") else MAX_LINES
             max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
-            max_lines = MAX_LINES_OF_THE_COPY if name == "copy_topic.py" else max_lines
             max_lines = MAX_LINES_OF_THE_GROUPS if name == "by_key.py" else max_lines
             assert code.count("\n") <= max_lines, f"{name} has more than {max_lines} lines"
             assert not Path("examples", name).exists(), f"two programs have the name {name}"
@@ -391,22 +390,24 @@ def run_copy(root):
     call("PUT", "/topics/orders/configs/retention.ms", {"value": "-1"})
     order(range(20))
     first = content("orders")
-    pipe = re.search(r"^tidemark read .*", (root / "docs/copy.md").read_text(), re.MULTILINE)[0]
-    output(["env", f"PATH={root}:{os.environ['PATH']}", "bash", "-o", "pipefail", "-c", pipe])
-    output(command("python", "copy_topic"))
+    guide = (root / "docs/copy.md").read_text()
+    shell = ["env", f"PATH={root}:{os.environ['PATH']}", "bash", "-o", "pipefail", "-c"]
+    once, again = ([*shell, each] for each in re.findall(r"^tidemark read [^`]*", guide, re.MULTILINE))
+    output(once)
+    output(again)
     assert content("orders-copy") == content("orders-mirror") == first
 
     ends = [{"partition_id": n, "before_offset": -1} for n in range(6)]
     call("POST", "/topics/orders/records:delete", {"partitions": ends})
     order(range(20, 30))
     call("PUT", "/topics/orders-mirror/configs/max.message.bytes", {"value": "1"})
-    assert at_once([command("python", "copy_topic")])[0][1] == 1
+    assert at_once([again])[0][1] == 1
     call("DELETE", "/topics/orders-mirror/configs/max.message.bytes")
     for _ in range(2):
-        output(command("python", "copy_topic"))
+        output(again)
         assert content("orders-mirror") == first + content("orders")
     call("DELETE", "/topics/orders")
-    print("libraries: the pipe and the program copy each record of a topic once")
+    print("libraries: the pipe and the cursor file copy each record of a topic once")
 
 
 def stored_in(topic):

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Refuses the file at its first bad row or doubt. It names and counts them instead: bad rows with --skip-bad, and both
+ * Refuses the file at its first bad row or doubt. It names and counts them instead: bad rows with --skip-bad, and doubts
  * after a {@link Decision}. It also counts the aborted records of an export, which are always left out. Used for one pass.
  */
 final class BadRows {

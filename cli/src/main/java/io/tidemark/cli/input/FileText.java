@@ -159,7 +159,7 @@ final class FileText extends Reader {
     }
 
     private InputException notText() {
-        return new InputException(
+        return new InputException.RefusedRow(
                 line,
                 "this is not " + encoding + " text, gzip or zstd. Unpack or export it, or name its encoding, such as"
                         + " --encoding windows-1252 or --encoding UTF-16LE.");

@@ -73,8 +73,17 @@ public class InputException extends RuntimeException {
 
         /** Returns the refusal of the whole file. */
         InputException refusal() {
-            return new InputException(line(), problem + (isLikelyAlone ? " --skip-bad leaves such rows out." : ""))
+            return new RefusedRow(line(), problem + (isLikelyAlone ? " --skip-bad leaves such rows out." : ""))
                     .withExample(super.example);
+        }
+    }
+
+    /** Thrown if a row cannot be read, and is not left out. */
+    public static final class RefusedRow extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        RefusedRow(long line, String problem) {
+            super(line, problem);
         }
     }
 

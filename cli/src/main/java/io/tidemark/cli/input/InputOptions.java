@@ -154,9 +154,8 @@ public final class InputOptions implements Cloneable {
         return time.isPresent() && (time.get() + ",").regionMatches(true, 0, field + ",", 0, field.length() + 1);
     }
 
-    /** A feed must not end at one bad row. */
-    boolean leavesOutBadRows() {
-        return skipsBad || decision.isPresent();
+    public boolean leavesOutBadRows() {
+        return skipsBad;
     }
 
     /** A feed cannot wait for later lines to confirm a date alone, or to show the order of its day and month. */

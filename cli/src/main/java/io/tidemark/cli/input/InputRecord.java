@@ -31,6 +31,11 @@ public record InputRecord(
         return record.value().orElse(Bytes.EMPTY);
     }
 
+    /** Returns a text that is equal if an export has the same record twice. */
+    public String exportedIdentity() {
+        return exportedPartition.orElse(-1) + "/" + exportedOffset.orElse(-1) + "/" + record.hashCode();
+    }
+
     public String firstLine() {
         return value().utf8().lines().findFirst().orElse("");
     }

@@ -1,9 +1,13 @@
 package io.tidemark.cli.input;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -18,6 +22,7 @@ import java.util.function.Consumer;
  * @param largestRecordBytes the size of its key, value and headers
  * @param highestPartition the highest exported partition; -1 if no record has one
  * @param lineWithoutPartition the first record that has none
+ * @param stepsBack the {@link InputRecord#exportedIdentity} of the first records whose offset does not rise in their partition
  */
 public record InputSummary(
         InputFormat format,
@@ -32,6 +37,7 @@ public record InputSummary(
         long largestRecordBytes,
         int highestPartition,
         OptionalLong lineWithoutPartition,
+        Set<String> stepsBack,
         RecordHashes hashes) {
     public InputSummary {
         notes = List.copyOf(notes);
@@ -46,10 +52,13 @@ public record InputSummary(
     /** Adds up the records of one pass. Hashing takes as long as reading, so another thread does it meanwhile. */
     public static final class Builder implements Consumer<InputRecord> {
         private static final int CHUNK_BYTES = 1 << 20;
+        private static final int MAX_STEPS_BACK = 100_000;
 
         private final LongSummaryStatistics timestamps = new LongSummaryStatistics();
         private final RecordHashes hashes = new RecordHashes();
         private final List<InputRecord> unhashed = new ArrayList<>();
+        private final Map<Integer, Long> endOffsets = new HashMap<>();
+        private final Set<String> stepsBack = new HashSet<>();
         private CompletableFuture<Void> hashing = CompletableFuture.completedFuture(null);
         private long unhashedBytes;
         private long bytes;
@@ -80,6 +89,14 @@ public record InputSummary(
                     Math.max(highestPartition, input.exportedPartition().orElse(-1));
             if (lineWithoutPartition.isEmpty() && input.exportedPartition().isEmpty()) {
                 lineWithoutPartition = OptionalLong.of(input.line());
+            }
+            if (input.exportedOffset().isPresent() && stepsBack.size() < MAX_STEPS_BACK) {
+                int partition = input.exportedPartition().orElse(-1);
+                long offset = input.exportedOffset().getAsLong();
+                if (offset < endOffsets.getOrDefault(partition, 0L)) {
+                    stepsBack.add(input.exportedIdentity());
+                }
+                endOffsets.merge(partition, offset + 1, Math::max);
             }
             unhashed.add(input);
             unhashedBytes += input.memoryBytes();
@@ -112,6 +129,7 @@ public record InputSummary(
                     largestBytes,
                     highestPartition,
                     lineWithoutPartition,
+                    stepsBack,
                     hashes);
         }
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.tidemark.cli.input.InputException.BadRow;
 import io.tidemark.schemas.record.RecordPart;
 import java.io.BufferedReader;
@@ -23,7 +24,10 @@ import java.util.function.Consumer;
  * their parts.
  */
 final class JsonRecordParser implements RecordParser {
-    static final JsonFactory JSON = new JsonFactory();
+    /** Python writes NaN and Infinity into its JSON. */
+    static final JsonFactory JSON = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .build();
 
     /** The names of the fields of one object are kept in memory, each with the names of the objects around it. */
     private static final int MAX_FIELDS = 100_000;

@@ -125,6 +125,13 @@ final class Comparison {
         if (hashes.count() == 1) {
             firstTimestampMs = timestampMs;
         }
+        // An export has its times beside its values, so an equal value at another time is another record.
+        if (file.summary().isExport()
+                && timesOfNamesake
+                        .filter(times -> times.last().toEpochMilli() != timestampMs)
+                        .isPresent()) {
+            return false;
+        }
         boolean isAtSamePlace = hashes.count() == other.records();
         return ((isAtSamePlace || timestampMs != firstTimestampMs)
                         && other.last().isValueOf(record))

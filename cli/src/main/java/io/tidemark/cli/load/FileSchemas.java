@@ -8,14 +8,13 @@ import io.tidemark.schemas.record.RecordPart;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Encodes the parts of one file's records that have a subject, and checks the others. Used by one thread at a time. */
 final class FileSchemas implements SchemaStep {
     private final Map<RecordPart, FileEncoder> encoders = new EnumMap<>(RecordPart.class);
     private final ExportedSchemaCheck check;
-    private final Consumer<String> warnings;
+    private final boolean again;
 
     /** A later pass need not check the lines before this one again. */
     private long checkedLine;
@@ -23,10 +22,10 @@ final class FileSchemas implements SchemaStep {
     /** What all files of a command share. */
     record OfCommand(Map<RecordPart, LoadSchemas> subjects, ExportedSchemaCheck check) {}
 
-    FileSchemas(OfCommand schemas, LoadHistory history, boolean again, Consumer<String> warnings) {
+    FileSchemas(OfCommand schemas, LoadHistory history, boolean again) {
         schemas.subjects().forEach((part, subject) -> encoders.put(part, new FileEncoder(subject, history, again)));
         this.check = schemas.check();
-        this.warnings = warnings;
+        this.again = again;
     }
 
     static String optionOf(RecordPart part) {
@@ -49,12 +48,11 @@ final class FileSchemas implements SchemaStep {
     public NewRecord apply(
             InputRecord input, Map<RecordPart, Decoded> decoded, Function<String, RuntimeException> refusal) {
         NewRecord record = input.record();
-        if (input.line() >= checkedLine) {
+        if (!again && input.line() >= checkedLine) {
             checkedLine = input.line();
             decoded.forEach((part, exported) -> {
                 if (!encoders.containsKey(part)) {
-                    check.check(part, record, exported.json())
-                            .ifPresent(warning -> warnings.accept("line " + input.line() + ": " + warning));
+                    exported.json().ifPresent(json -> check.require(part, input, json));
                 }
             });
         }

@@ -213,7 +213,7 @@ record FirstPass(
     }
 
     private CheckedFile read(SourceFile file, long size, boolean isLineEnd, Optional<Instant> above) {
-        FileSchemas ofFile = new FileSchemas(schemas, history, again, warning -> report.warn(file.path(), warning));
+        FileSchemas ofFile = new FileSchemas(schemas, history, again);
         InputFile content;
         try (Progress progress = report.progress()) {
             content = InputFile.check(

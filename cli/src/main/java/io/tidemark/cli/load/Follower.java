@@ -1,6 +1,7 @@
 package io.tidemark.cli.load;
 
 import io.tidemark.cli.client.ApiOutage;
+import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.input.Decision;
 import io.tidemark.cli.input.FileBytes;
@@ -152,7 +153,9 @@ final class Follower {
             return Optional.empty();
         } catch (InputException e) {
             boolean hasOnlyBadRows = isSettled && e instanceof InputException.BadRow;
-            if (!(file.isYoung() || hasOnlyBadRows) || e instanceof InputException.TwoTimes) {
+            boolean isFinal =
+                    e instanceof InputException.TwoTimes || (isSettled && e instanceof InputException.RefusedRow);
+            if (!(file.isYoung() || hasOnlyBadRows) || isFinal) {
                 throw e;
             }
             warnOnce(e.getMessage() + " Waiting for more lines.");
@@ -250,7 +253,7 @@ final class Follower {
         loadedStates.retainAll(files.stream().map(RotatedFiles.Found::state).collect(Collectors.toSet()));
     }
 
-    /** Returns whether the file needs no further look while it stays as it is. A bad file does not stop the log. */
+    /** Returns whether the file needs no further look while it stays as it is. */
     private boolean loadRotated(RotatedFiles.Found found) {
         boolean isAtRest = pace.hasPassed(GrowingEnd.QUIET, found.modified());
         try {
@@ -268,6 +271,10 @@ final class Follower {
         } catch (InputException.NoRecords e) {
             return isAtRest;
         } catch (InputException | Loader.UndecidedException e) {
+            if (isAtRest && e instanceof InputException && !firstPass.options().leavesOutBadRows()) {
+                throw new CommandFailure(found.path() + ": " + e.getMessage()
+                        + " With --skip-bad, the feed goes on without what it cannot read.");
+            }
             if (isAtRest) {
                 report.warn(found.path(), e.getMessage() + " This rotated file is left out.");
             }

@@ -142,29 +142,33 @@ final class GrowingEnd {
         if (collected.isEmpty()) {
             return;
         }
-        requireKept();
-        if (loader.notes().history().childCount(Optional.of(loaded)) > 0) {
+        long first = hashes.count() - collected.size() + 1;
+        Consumer<CheckedFile.RecordSink> records = sink -> {
+            for (int i = 0; i < collected.size(); i++) {
+                sink.accept(first + i, collected.get(i));
+            }
+        };
+        InputSummary summary = requireKept();
+        // Only the whole file shows whether a stored record is an earlier copy of its own.
+        if (loader.notes().history().childCount(Optional.of(loaded)) > 0
+                || loader.doubledLine(file, records, 0, summary).isPresent()) {
             throw new Stop();
         }
         Part part = loader.begin(file, LoadHistory.STILL_GROWING, Optional.of(loaded), hashes, file.growth())
                 .orElseThrow(Stop::new);
-        long first = hashes.count() - collected.size() + 1;
-        written += loader.write(file, part, sink -> {
-            for (int i = 0; i < collected.size(); i++) {
-                sink.accept(first + i, collected.get(i));
-            }
-        });
+        written += loader.write(file, part, records);
         loaded = part.to();
         collected.clear();
         collectedBytes = 0;
         progress.show(() -> "following " + file.name() + ": wrote " + Report.count(written));
     }
 
-    private void requireKept() {
+    private InputSummary requireKept() {
         InputSummary.Builder builder = new InputSummary.Builder();
         collected.forEach(builder);
         InputSummary summary = builder.build(file.summary().format(), List.of(), List.of());
         FirstPass.requireFitsRequest(summary);
         loader.requireKept(summary);
+        return summary;
     }
 }

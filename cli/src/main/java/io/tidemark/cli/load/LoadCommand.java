@@ -92,7 +92,10 @@ public final class LoadCommand implements Callable<Integer> {
             description = "go on with new lines, also after a rotation, until Ctrl-C")
     boolean follow;
 
-    @Option(names = "--again", description = "load a file although it repeats records of an earlier one with its name")
+    @Option(
+            names = "--again",
+            description =
+                    "load a file although the topic has some of its records, or the registry has other schemas for its ids")
     boolean again;
 
     @Option(
@@ -196,7 +199,10 @@ public final class LoadCommand implements Callable<Integer> {
                 throw e;
             }
             return write(loader, longer, loader.plan(longer), firstPass);
-        } catch (Loader.EqualRowsException | Partitioning.MixedException | TargetTopic.DeletedException e) {
+        } catch (Loader.EqualRowsException
+                | Loader.DoubledException
+                | Partitioning.MixedException
+                | TargetTopic.DeletedException e) {
             throw e;
         } catch (CommandFailure | FileBytes.ChangedException e) {
             throw new CommandFailure(

@@ -1,9 +1,6 @@
 package io.tidemark.cli.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Progress;
@@ -11,8 +8,10 @@ import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
+import io.tidemark.producer.ProducerIds;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -48,6 +47,15 @@ final class Loader {
             super("This file may be the beginning of a longer one, whose load is not finished or whose records are"
                     + " deleted. Load the longer file. With --again, the records of this one are added anyway."
                     + adviceForExport(file));
+        }
+    }
+
+    /** Thrown if the topic has a record of the file that the notes do not know. */
+    static final class DoubledException extends CommandFailure {
+        private static final long serialVersionUID = 1L;
+
+        DoubledException(String message) {
+            super(message);
         }
     }
 
@@ -265,12 +273,45 @@ final class Loader {
             } else if (isOlderCopy(file, comparison)) {
                 requireSamePartitioning(file);
                 finish(file.hashes().all());
+            } else if (hasNewNotesAboutDoubles(file, comparison)) {
+                plan = plan(file);
             } else {
                 Optional<Part> begun = begin(file, file.bytes(), loaded.map(Part::to), file.hashes(), file.growth());
                 written += begun.map(part -> complete(file, part)).orElse(0L);
             }
         }
         throw new CommandFailure("Too many other loads write to " + topic.name() + " at the same time.");
+    }
+
+    /** Throws if the topic has one of the new records, unless another run has just begun and may have written it. */
+    private boolean hasNewNotesAboutDoubles(CheckedFile file, Comparison comparison) {
+        long loaded = comparison.loaded().map(part -> part.to().records()).orElse(0L);
+        Optional<Long> line = doubledLine(file, file::read, loaded, comparison.newRecords());
+        if (line.isEmpty()) {
+            return false;
+        }
+        int knownParts = history.parts().size();
+        notes.readNew();
+        if (history.parts().size() == knownParts) {
+            throw new DoubledException(
+                    "The topic " + topic.name() + ", or an earlier line, already has the record of line " + line.get()
+                            + ". Nothing new was written of this file. With --again, its records are added anyway."
+                            + adviceForExport(file));
+        }
+        return true;
+    }
+
+    /** The notes know only files. The records of an export, or those of a topic without notes, can have come in other ways. */
+    Optional<Long> doubledLine(
+            CheckedFile file, Consumer<CheckedFile.RecordSink> records, long loaded, InputSummary rest) {
+        boolean mayBeStored = rest.isExport()
+                || (history.isEmpty() && !hasNewRows && file.hashes().first().hasOwnTime());
+        if (again || !mayBeStored) {
+            return Optional.empty();
+        }
+        return DoubledRecords.findInFile(records, loaded, (loaded == 0 ? rest : file.summary()).stepsBack())
+                .or(() -> new DoubledRecords(api, topic, file.schemas().keySet(), DoubledRecords.CHUNK_RECORDS)
+                        .find(records, loaded, rest));
     }
 
     private boolean isOlderCopy(CheckedFile file, Comparison comparison) {
@@ -318,20 +359,14 @@ final class Loader {
                 .filter(producer -> isOwnProducerIdle && producer.epoch() < Short.MAX_VALUE - 1)
                 .map(producer -> new Part.Producer(
                         producer.id(), (short) (producer.epoch() + 1), ends, producer.keepsPartitions()))
-                .orElseGet(() -> newProducer(ends));
+                .orElseGet(() -> new Part.Producer(
+                        ProducerIds.newUnregistered(new SecureRandom()),
+                        (short) 0,
+                        ends,
+                        partitioning == Partitioning.AS_EXPORTED));
         ownProducer = Optional.of(next);
         isOwnProducerIdle = false;
         return next;
-    }
-
-    private Part.Producer newProducer(List<Long> ends) {
-        JsonNode producer = api.json(ApiCall.json("POST", "/producers", JsonNodeFactory.instance.objectNode())
-                .repeatable());
-        return new Part.Producer(
-                producer.path("producer_id").asLong(),
-                producer.path("producer_epoch").shortValue(),
-                ends,
-                partitioning == Partitioning.AS_EXPORTED);
     }
 
     private long complete(CheckedFile file, Part part) {
@@ -356,7 +391,6 @@ final class Loader {
      * @param records gives the records of the file to a sink; at least those of the part
      */
     long write(CheckedFile file, Part part, Consumer<CheckedFile.RecordSink> records) {
-        DoubledRecords doubled = new DoubledRecords(api, topic, part.producer().startOffsets());
         try (BatchSender sender = new BatchSender(api, topic, part.producer(), pace.clock())) {
             records.accept((number, record) -> part.share(number, record).ifPresent(share -> {
                 part.from()
@@ -364,7 +398,6 @@ final class Loader {
                         .ifPresent(from -> report.grown(
                                 file.source().path(), share.line(), from.last().growth()));
                 warnIfMoved(file, part.producer(), number, share);
-                doubled.check(share).ifPresent(text -> report.warn(file.source().path(), text));
                 sender.add(number, share);
             }));
             long written = sender.finish();

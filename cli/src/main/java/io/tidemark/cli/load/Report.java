@@ -53,11 +53,11 @@ record Report(PrintWriter out, PrintWriter err) {
         if (file.content().usesMachineZone()) {
             ZoneOption.warnIfMachineZoneIsMisread(err);
         }
-        if (summary.runsBackwards()) {
+        if (summary.runsBackwards() && file.hashes().first().record().key().isPresent()) {
             warn(
                     file.source().path(),
-                    "the file runs backwards: its newest records come first. A topic keeps this order, so read --newest"
-                            + " and compaction take the oldest value of a key for its last. Load the reversed file"
+                    "the file runs backwards: its newest records come first. A topic keeps this order, so a consumer"
+                            + " or a later compaction takes the oldest value of a key for its last. Load the reversed file"
                             + " with the same options into a new topic: " + cure(file.content()));
         }
     }

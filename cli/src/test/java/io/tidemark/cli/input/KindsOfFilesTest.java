@@ -75,6 +75,14 @@ class KindsOfFilesTest {
                         .hasMessageContaining("gzip file is incomplete or damaged"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"a.jsonl, %s", "a.json, [%s]"})
+    void numbersThatOnlyPythonWritesStayAsTheyAre(String name, String frame) {
+        String record = "{\"t\":\"2024-03-09T08:15:00Z\",\"a\":NaN,\"b\":[Infinity,-Infinity]}";
+
+        assertThat(load(name, frame.formatted(record)).values()).containsExactly(record);
+    }
+
     private static byte[] gzip(String text) throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {

@@ -236,7 +236,10 @@ class GrowingLogIT {
         rig.append("app.log.1.xz", new byte[] {(byte) 0xfd, '7', 'z', 'X', 'Z', 0, 0, 4});
         rig.pass(Duration.ofMinutes(1));
 
-        assertThat(rig.follow(pause -> false, LOG).err()).contains("app.log.1.xz", "is left out");
+        assertThat(rig.follow(pause -> false, LOG).err())
+                .contains("app.log.1.xz")
+                .endsWith("without what it cannot read.");
+        assertThat(rig.follow(pause -> false, LOG, "--skip-bad").err()).contains("app.log.1.xz", "is left out");
     }
 
     @Test

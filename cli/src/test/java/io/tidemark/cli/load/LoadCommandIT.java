@@ -288,7 +288,7 @@ class LoadCommandIT {
     }
 
     @Test
-    void exportWarnsOnceIfItsTopicStillHasOneOfItsRecords() throws IOException {
+    void exportNeedsAgainIfItsTopicStillHasOneOfItsRecords() throws IOException {
         load("source", lines(8), "--partitions=2");
         Path saved = saved("source");
         topics("trim source --before-offset=4 --partition=0");
@@ -296,15 +296,16 @@ class LoadCommandIT {
 
         CommandResult doubled = load("source", saved, KEEP);
 
-        assertThat(doubled.status()).isZero();
+        assertThat(doubled.status()).isEqualTo(1);
         assertThat(doubled.err())
-                .containsOnlyOnce("already has")
-                .contains("source already has the record of line", "at offset 3 of partition 1");
+                .contains("source, or an earlier line, already has the record of line", "--again")
+                .doesNotContain("continues");
+        assertThat(load("source", saved, KEEP, "--again").out()).contains("Wrote 8 records");
         assertThat(load("source", saved, KEEP).err()).isEmpty();
     }
 
     @Test
-    void exportDoesNotWarnIfItsOffsetsAreTrimmedOrHaveOtherRecords() throws IOException {
+    void exportIsWrittenIfItsOffsetsAreTrimmedOrHaveOtherRecords() throws IOException {
         load("emptied", lines(8), "--partitions=2");
         load("unrelated", export(8, 2), "--partitions=2", KEEP);
         Path saved = saved("emptied");

@@ -10,16 +10,22 @@ import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.cli.input.InputFormat;
+import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.InputSummary;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +60,7 @@ final class LoadExportIT {
     }
 
     @Test
-    void idOfAnotherSchemaGetsOneWarningAndSubjectsEncodeKeyAndValueAnew() {
+    void idOfAnotherSchemaIsRefusedAndSubjectsEncodeKeyAndValueAnew() {
         register(source, "payments", PAYMENT);
         register(source, "names", "'string'");
         register(target, "items", ITEM);
@@ -62,22 +68,18 @@ final class LoadExportIT {
         write(record + record + "{'key':{'subject':'names','data':'bob'},'value':null}");
         export();
 
-        assertThat(target.load(FILE, "--dry-run").err().lines())
-                .satisfiesExactly(
-                        key -> assertThat(key)
-                                .contains(
-                                        "line 1: the key names the schema 2, which this registry does not have",
-                                        "--key-subject"),
-                        value -> assertThat(value)
-                                .contains(
-                                        "line 1: the value names the schema 1, which is another schema here",
-                                        " --subject"));
+        assertThat(target.load(FILE).err())
+                .contains(
+                        "line 1: the key names the schema 2, which this registry does not have",
+                        "--key-subject",
+                        "--again");
+        register(target, "names", "'string'");
+        assertThat(target.load(FILE, "--skip-bad").err())
+                .contains(
+                        "line 1: the value names the schema 1, which is another schema here", " --subject", "--again");
+        assertThat(target.records()).isEmpty();
 
         register(target, "payments", PAYMENT);
-        register(target, "names", "'string'");
-        assertThat(target.load(FILE, "--subject=payments", "--dry-run").err())
-                .contains("the key names")
-                .doesNotContain("the value names");
         assertThat(target.load(FILE, "--subject=payments", "--key-subject=names")
                         .err())
                 .isEmpty();
@@ -85,7 +87,7 @@ final class LoadExportIT {
     }
 
     @Test
-    void everyRecordIsComparedAndEqualValuesGetNoWarning() {
+    void everyRecordIsComparedAndAnotherMeaningNeedsAgain() {
         register(source, "colors", "{'type':'enum','name':'C','symbols':['RED','GREEN','BLUE']}");
         register(target, "colors", "{'type':'enum','name':'C','symbols':['RED','BLUE','GREEN']}");
         write("{'value':{'subject':'colors','data':'RED'}}");
@@ -97,11 +99,12 @@ final class LoadExportIT {
         CommandResult second = target.load(FILE);
 
         assertThat(second.err()).contains("line 2: the value names the schema 1, which is another schema here");
-        assertThat(second.out()).contains("Wrote 1 record");
+        assertThat(target.records()).hasSize(1);
+        assertThat(target.load(FILE, "--again").out()).contains("Wrote 1 record");
     }
 
     @Test
-    void registryThatMayNotBeReadGetsOneWarningAndTheLoadGoesOn() throws IOException {
+    void registryThatMayNotBeReadStopsTheLoad() throws IOException {
         register(source, "payments", PAYMENT);
         write(("{'value':{'subject':'payments','data':" + PAID + "}}").repeat(3));
         export();
@@ -111,13 +114,13 @@ final class LoadExportIT {
             CommandResult result =
                     CommandResult.of("load", target.topic(), target.path(FILE).toString(), "--url=" + proxy.url());
 
-            assertThat(result.status()).isZero();
+            assertThat(result.status()).isEqualTo(1);
             assertThat(result.err().lines())
                     .singleElement()
                     .asString()
                     .contains("whether it means the same here is unknown");
         }
-        assertThat(target.records()).hasSize(3);
+        assertThat(target.records()).isEmpty();
     }
 
     @Test
@@ -210,6 +213,129 @@ final class LoadExportIT {
 
         assertThat(second.status()).isEqualTo(1);
         assertThat(second.err()).contains("--again doubles", "docs/copy.md");
+    }
+
+    /** The source has lost its first records, and a late record moves the others. No file begins like the one before. */
+    @Test
+    void exportWithAStoredRecordAtAnyPlaceIsRefusedUnderAnyName() {
+        target.overwrite("a", exported(0, 5, "tea") + exported(1, 6, "rice") + exported(2, 7, "salt"));
+        target.overwrite("b", exported(8, 9, "jam") + exported(9, 6, "rice") + exported(10, 8, "milk"));
+        target.overwrite("c", exported(0, 5, "rice") + exported(1, 6, "salt") + exported(2, 7, "tea"));
+        target.load("a");
+
+        assertThat(target.load("b").err()).contains("already has the record of line 2", "--again");
+        assertThat(target.follow(pause -> pause < 40, "b").err()).contains("already has the record of line 2");
+        assertThat(target.load("c").out()).contains("Wrote 3 records");
+        assertThat(target.records()).hasSize(6);
+    }
+
+    @Test
+    void equalRecordsOfOneGrowingExportAreAllWrittenAndAFeedEndsAtOneOfAnotherFile() {
+        target.overwrite("other", exported(0, 9, "jam"));
+        target.load("other");
+        target.append(FILE, exported(0, 5, "tea"));
+        target.load(FILE);
+        target.append(FILE, exported(1, 5, "tea"));
+        target.load(FILE);
+
+        CommandResult feed = target.follow(
+                pause -> {
+                    if (pause == 2 || pause == 30) {
+                        target.append(FILE, pause == 2 ? exported(2, 5, "tea") : exported(3, 9, "jam"));
+                    }
+                    return pause < 60;
+                },
+                FILE);
+
+        assertThat(feed.err()).contains("already has the record of line 4");
+        assertThat(target.values()).containsExactly("jam", "tea", "tea", "tea");
+    }
+
+    @Test
+    void exportThatIsAppendedToItselfIsRefusedBeforeAndAfterItsFirstLoad() {
+        String night = exported(0, 5, "tea") + exported(1, 6, "rice");
+        target.overwrite(FILE, night + exported(0, 5, "of another topic") + night);
+        assertThat(target.load(FILE).err()).contains("already has the record of line 4");
+
+        target.overwrite(FILE, night);
+        target.load(FILE);
+        target.append(FILE, night + exported(2, 7, "salt"));
+
+        assertThat(target.load(FILE).err()).contains("already has the record of line 3");
+        assertThat(target.values()).containsExactly("tea", "rice");
+    }
+
+    @Test
+    void nextExportAtOnePathMayRepeatTheLastValue() {
+        for (int time = 0; time < 9; time += 3) {
+            target.overwrite(FILE, exported(time, time, "on") + exported(time + 1, time + 1, "on"));
+            assertThat(target.load(FILE).out()).contains("Wrote 2 records");
+        }
+    }
+
+    @Test
+    void exportThatIsEncodedAnewDoesNotGoIntoItsOwnTopic() {
+        register(source, "payments", PAYMENT);
+        write("{'value':{'subject':'payments','data':" + PAID + "}}");
+        source.overwrite(FILE, read());
+        register(source, "wider", PAYMENT.replace("int", "long"));
+
+        assertThat(source.load(FILE, "--subject=wider").err()).contains("already has the record of line 1");
+    }
+
+    @Test
+    void logIsNotWrittenAgainAfterTheNotesWereDeleted() {
+        target.append("a.log", "2024-03-09T08:15:00Z tea\n");
+        target.load("a.log");
+        target.api().bytes(ApiCall.delete(ApiCall.topicPath(LoadNotes.TOPIC)));
+
+        assertThat(target.load("a.log").err()).contains("already has the record of line 1", "--again");
+    }
+
+    @Test
+    void doubledRecordIsFoundInEachChunkBehindAnOpenTransactionButNotIfItWasAborted() {
+        writeAborted("t1");
+        String producer = post("/producers", "{'transactional_id':'open'}").replaceAll("[{}]", "");
+        write("{'partition_id':0,'transactional_id':'open','base_sequence':0," + producer + ",'value':null}");
+        writeTexts("t3");
+        TargetTopic topic = TargetTopic.find(source.api(), source.topic()).orElseThrow();
+
+        for (int line = 1; line <= 9; line++) {
+            List<InputRecord> records = new ArrayList<>();
+            for (int i = 1; i <= 8; i++) {
+                long time = i == line ? 3 : 1;
+                Optional<Bytes> value = Optional.of(Bytes.utf8(i == line || i == 1 ? "t" + time : "other" + i));
+                records.add(new InputRecord(i, new NewRecord(time, Optional.empty(), value, List.of()), true));
+            }
+            InputSummary.Builder summary = new InputSummary.Builder();
+            records.forEach(summary);
+
+            assertThat(new DoubledRecords(source.api(), topic, Set.of(), 2)
+                            .find(
+                                    sink -> records.forEach(record -> sink.accept(record.line(), record)),
+                                    0,
+                                    summary.build(InputFormat.JSONL, List.of(), List.of())))
+                    .isEqualTo(Optional.of((long) line).filter(any -> any <= 8));
+        }
+    }
+
+    @Test
+    void openTransactionAmongTheNotesHidesNone() {
+        source.append("a.log", "2024-03-09T08:15:00Z tea\n");
+        source.addNotes(List.of());
+        String producer = post("/producers", "{'transactional_id':'open'}").replaceAll("[{}]", "");
+        post(
+                "/topics/" + LoadNotes.TOPIC + "/records",
+                "{'partition_id':0,'transactional_id':'open','base_sequence':0," + producer + "}");
+
+        assertThat(source.load("a.log").out()).contains("Wrote 1 record");
+        assertThat(source.load("a.log").out()).contains("Wrote 0 records");
+    }
+
+    private static String exported(int offset, long timeMs, String value) {
+        return "{'partition_id':0,'offset':%d,'timestamp':%d,'timestamp_type':'CreateTime','value':{'type':'STRING','data':'%s'}}\n"
+                .replace('\'', '"')
+                .formatted(offset, timeMs, value);
     }
 
     @Test

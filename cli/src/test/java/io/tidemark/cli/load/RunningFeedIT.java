@@ -169,19 +169,25 @@ class RunningFeedIT {
     @ParameterizedTest
     @ValueSource(
             strings = {"soon,3", "2024-03-10,3,4", "2024-03-10,\"3\"4", "2024-03-10,\u00ff", "2024-03-10 08:00 IST,3"})
-    void badRowIsLeftOutWithAWarningAlsoAfterARestart(String bad) {
+    void badRowEndsTheFeedAlsoAfterARestartUntilItIsSkipped(String bad) {
         rig.append("a.csv", "t,v\n2024-03-09,\"1\r1\"\r\n");
 
         CommandResult first =
                 followWhile("a.csv", () -> rig.append("a.csv", (bad + "\n2024-03-11,2\n").getBytes(ISO_8859_1)));
-        followWhile("a.csv", () -> rig.append("a.csv", "2024-03-12,3\n"));
+        CommandResult second = followWhile("a.csv", () -> {});
+        assertThat(List.of(first.err(), second.err()))
+                .allMatch(text -> text.matches("(?s).*line [34].*") && !text.endsWith("killed"));
+        assertThat(times()).hasSize(1);
 
-        assertThat(first.err()).contains("skipped line 4").endsWith("killed");
+        assertThat(followWhile("a.csv", () -> rig.append("a.csv", "2024-03-12,3\n"), "--skip-bad")
+                        .err())
+                .contains("line 4")
+                .endsWith("killed");
         assertThat(times()).map(time -> time.substring(8, 10)).containsExactly("09", "11", "12");
     }
 
     @Test
-    void fileWithOnlyABadRowDoesNotEndTheFeed() {
+    void fileWithOnlyABadRowDoesNotEndAFeedThatSkipsThem() {
         rig.append(LOG, json(1, false));
 
         CommandResult result = rig.follow(
@@ -192,7 +198,8 @@ class RunningFeedIT {
                     }
                     return pause < 80;
                 },
-                LOG);
+                LOG,
+                "--skip-bad");
 
         assertThat(result.err()).contains("no good row", "skipped bad rows: 1").endsWith("killed");
         assertThat(times()).containsExactly(time(1), time(2), time(4));
