@@ -906,6 +906,7 @@ paths:
 
         Answers with the type `application/octet-stream` have whole batches with their real base offsets. The first
         batch may start before the requested offset. `Tidemark-Aborted-Transactions` says which batches to ignore.
+        The producer id of a transaction is a secret, so batches and this header have an alias for it, which stays the same.
 
         With `Accept: text/event-stream`, a server (but not AWS Lambda) sends each record as an event, and then waits
         for new ones. The id of an event is its offset. A client that connects again with `Last-Event-ID` continues

@@ -53,7 +53,6 @@ locals {
   ])
 
   load = concat(local.write, local.read, [
-    "POST/${local.cluster}/producers",
     # The notes of all loads.
     "GET/${local.notes}/records",
     "GET/${local.notes}/partitions/0",

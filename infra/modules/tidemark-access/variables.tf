@@ -82,7 +82,7 @@ variable "erase" {
 }
 
 variable "load" {
-  description = "Existing topics into which the caller may load files with tidemark load. The caller can also read them, read all schemas, read and write the notes of all loads, and fence any transactional producer."
+  description = "Existing topics into which the caller may load files with tidemark load. The caller can also read them, read all schemas, and read and write the notes of all loads."
   type        = list(string)
   default     = []
   nullable    = false

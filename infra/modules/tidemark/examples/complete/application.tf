@@ -1,7 +1,4 @@
 # Lets one application write, look up and read one topic.
-#
-# It can still disturb other programs: a write can name the transactional id of another program. That opens its transaction,
-# whose timeout fences the program. Callers that must not be able to do that need deployments of their own, or a server with ACLs.
 module "application_access" {
   source = "../../../tidemark-access"
 

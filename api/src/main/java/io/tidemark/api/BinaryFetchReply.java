@@ -6,6 +6,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FetchedBatches.AbortedRecords;
+import io.tidemark.producer.ProducerIds;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import java.util.ArrayList;
@@ -35,7 +36,10 @@ final class BinaryFetchReply {
                 nextOffset = batch.baseOffset();
                 break;
             }
-            batches.add(batch.bytesWithOffset());
+            batches.add(batch.producerId()
+                    .map(ProducerIds::forReaders)
+                    .map(batch::bytesWithProducerId)
+                    .orElseGet(batch::bytesWithOffset));
         }
         if (batches.isEmpty() && !fetched.batches().isEmpty()) {
             return Optional.empty();
@@ -51,7 +55,8 @@ final class BinaryFetchReply {
                 "tidemark-next-offset", Long.toString(nextOffset),
                 "tidemark-aborted-transactions",
                         aborted(fetched, nextOffset).stream()
-                                .map(transaction -> transaction.producerId() + ":" + transaction.firstOffset())
+                                .map(transaction -> ProducerIds.forReaders(transaction.producerId()) + ":"
+                                        + transaction.firstOffset())
                                 .collect(joining(",")));
     }
 

@@ -205,7 +205,8 @@ class LambdaEventTest {
 
         assertThat(routed("GET", id, "").json().path("transactional_id").textValue())
                 .isEqualTo(id);
-        String end = "{\"producer_id\":0,\"producer_epoch\":0,\"committed\":false}";
+        String end = "{\"producer_id\":" + routed("GET", id, "").json().path("producer_id")
+                + ",\"producer_epoch\":0,\"committed\":false}";
         assertThat(routed("POST", id + ":end", end).status()).isEqualTo(200);
     }
 

@@ -20,7 +20,7 @@ public final class IdempotencyKey {
     /**
      * Start of the producer ids that are reserved for requests with an {@code Idempotency-Key}. To detect retries,
      * Tidemark treats each key as an idempotent producer with such an id. The ids that InitProducerId returns are
-     * lower, because they are counted from 0.
+     * lower.
      */
     public static final long LOWEST_PRODUCER_ID = 1L << 62;
 
@@ -81,7 +81,7 @@ public final class IdempotencyKey {
         return producerId >= LOWEST_PRODUCER_ID;
     }
 
-    private static byte[] sha256(String text) {
+    static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

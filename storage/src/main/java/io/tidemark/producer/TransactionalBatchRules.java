@@ -44,7 +44,7 @@ public final class TransactionalBatchRules {
                 ? verdict
                 : refused(
                         KafkaError.CONCURRENT_TRANSACTIONS,
-                        "The transaction of epoch " + open.get().epoch() + " of producer " + idAndSequence.producerId()
+                        "An earlier transaction of producer " + idAndSequence.producerId()
                                 + " has not ended in this partition yet. Send the batch again.");
     }
 

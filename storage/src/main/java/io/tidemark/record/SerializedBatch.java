@@ -18,6 +18,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 record SerializedBatch(ByteBuffer buffer, DefaultRecordBatch kafka) {
     static final int HEADER_SIZE_BYTES = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
     private static final int ATTRIBUTES_POSITION = DefaultRecordBatch.CRC_OFFSET + Integer.BYTES;
+    private static final int PRODUCER_ID_POSITION = 43;
     private static final int CODEC_MASK = 0x07;
 
     /**
@@ -86,6 +87,15 @@ record SerializedBatch(ByteBuffer buffer, DefaultRecordBatch kafka) {
 
     Bytes bytes() {
         return Bytes.shareOrCopy(buffer);
+    }
+
+    void setProducerId(long producerId) {
+        if (producerId != kafka.producerId()) {
+            buffer.putLong(PRODUCER_ID_POSITION, producerId);
+            buffer.putInt(
+                    DefaultRecordBatch.CRC_OFFSET,
+                    bytes().part(ATTRIBUTES_POSITION, Integer.MAX_VALUE).crc32c());
+        }
     }
 
     /** Returns all 16 attribute bits. Kafka's class returns only 8 of them. */

@@ -395,6 +395,14 @@ public final class StoredBatch {
         return copy.bytes();
     }
 
+    /** Works like {@link #bytesWithOffset}, but with another producer id, and the checksum for that. */
+    public Bytes bytesWithProducerId(long producerId) {
+        SerializedBatch copy = batch.copy();
+        writeOffset(copy);
+        copy.setProducerId(producerId);
+        return copy.bytes();
+    }
+
     /** Works like {@link #bytesWithOffset}, without a copy if the header is right. The result can hold a larger buffer. */
     public Bytes sharedBytesWithOffset() {
         return batch.kafka().baseOffset() == baseOffset && batch.kafka().partitionLeaderEpoch() == 0

@@ -87,11 +87,11 @@ final class AddToTransactionDecider {
         if (current.equals(producer)) {
             return Optional.empty();
         }
-        return Optional.of(TransactionCoordinatorDecision.refused(
-                KafkaError.INVALID_PRODUCER_EPOCH,
-                "Producer " + producer.producerId() + " sent epoch " + producer.epoch() + ", but its epoch is "
-                        + current.epoch()
-                        + ". Its transaction has ended, or a newer instance of this producer is active."));
+        return Optional.of(
+                TransactionCoordinatorDecision.refused(
+                        KafkaError.INVALID_PRODUCER_EPOCH,
+                        "Producer " + producer.producerId() + " sent epoch " + producer.epoch()
+                                + ", which is not its current one. Its transaction has ended, or a newer instance of this producer is active."));
     }
 
     /** Returns the open transaction of the producer. If none is open, returns a new transaction without partitions. */

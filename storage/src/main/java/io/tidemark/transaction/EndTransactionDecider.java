@@ -45,8 +45,7 @@ final class EndTransactionDecider {
             return TransactionCoordinatorDecision.refused(
                     KafkaError.PRODUCER_FENCED,
                     "Producer " + request.producerId() + " sent epoch " + request.producerEpoch()
-                            + ", but its epoch is " + item.next().epoch()
-                            + ". Its transaction was aborted after its timeout, or a newer instance of this producer"
+                            + ", which is not its current one. Its transaction was aborted after its timeout, or a newer instance of this producer"
                             + " is active.");
         }
         if (item.state() instanceof TransactionState.Ongoing open) {

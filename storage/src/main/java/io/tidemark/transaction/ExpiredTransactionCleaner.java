@@ -6,6 +6,7 @@ import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ConditionalWriteResult;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * The part of maintenance that cleans up transactions. It aborts timed-out transactions, writes missing commit or abort
@@ -14,10 +15,9 @@ import java.util.Optional;
 public final class ExpiredTransactionCleaner {
     private final TransactionStateStore store;
     private final TransactionFinalizer completion;
-    private final ProducerIdAllocator producerIds;
+    private final LongSupplier producerIds;
 
-    ExpiredTransactionCleaner(
-            TransactionStateStore store, TransactionFinalizer completion, ProducerIdAllocator producerIds) {
+    ExpiredTransactionCleaner(TransactionStateStore store, TransactionFinalizer completion, LongSupplier producerIds) {
         this.store = store;
         this.completion = completion;
         this.producerIds = producerIds;
@@ -66,7 +66,7 @@ public final class ExpiredTransactionCleaner {
 
     private Optional<CheckResult> abort(TransactionItem item, TransactionState.Ongoing open) {
         TransactionItem aborted =
-                EndTransactionDecider.end(item, open, false, item.next().next(producerIds::take));
+                EndTransactionDecider.end(item, open, false, item.next().next(producerIds));
         if (store.replace(Optional.of(item), aborted)
                 instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
             return Optional.of(finish(applied.item()));

@@ -3,6 +3,7 @@ package io.tidemark.transaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.producer.ProducerIds;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -88,6 +89,17 @@ final class InitProducerIdDecider {
         Optional<ProducerEpoch> sent = continues ? Optional.of(item.next()) : Optional.empty();
         return new TransactionCoordinatorDecision.WriteState(
                 withTimeout.with(item.next().next(newProducerId), new TransactionState.Empty(sent)));
+    }
+
+    /** Gives the producer a new id if the stored one is a counted one, which anybody can guess. */
+    static TransactionCoordinatorDecision withSecretId(
+            TransactionCoordinatorDecision decision, LongSupplier secretIds) {
+        return decision instanceof TransactionCoordinatorDecision.WriteState write
+                        && write.item().state() instanceof TransactionState.Empty empty
+                        && !ProducerIds.isSecret(write.item().next().producerId())
+                ? new TransactionCoordinatorDecision.WriteState(
+                        write.item().with(new ProducerEpoch(secretIds.getAsLong(), (short) 0), empty))
+                : decision;
     }
 
     /**

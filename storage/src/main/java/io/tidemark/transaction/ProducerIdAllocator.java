@@ -8,7 +8,7 @@ import io.tidemark.store.ItemStore;
 import java.util.List;
 
 /**
- * Allocator of unique producer ids. Thread-safe.
+ * Allocator of unique ids for producers without a transactional id. Thread-safe.
  *
  * <p>Reserves 1,000 ids at a time by increasing a counter in the store. If the store's response is lost, these ids stay
  * unused, and the next call reserves new ones. So no id is issued twice.

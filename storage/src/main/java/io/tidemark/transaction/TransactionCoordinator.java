@@ -7,6 +7,7 @@ import io.tidemark.layout.TransactionState;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.producer.ProducerIds;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,6 +48,7 @@ public final class TransactionCoordinator {
 
     private final TransactionStateStore store;
     private final ProducerIdAllocator producerIds;
+    private final LongSupplier secretIds;
     private final TransactionFinalizer completion;
     private final TransactionStateUpdater updater;
     private final ExpiredTransactionCleaner expiry;
@@ -61,10 +64,11 @@ public final class TransactionCoordinator {
             ItemStore items, TransactionMarkerWriter markers, RuntimeEnvironment environment, Duration maxTimeout) {
         this.store = new TransactionStateStore(items, environment);
         this.producerIds = new ProducerIdAllocator(items);
+        this.secretIds = () -> ProducerIds.newSecret(environment.random());
         this.completion = new TransactionFinalizer(store, markers, environment);
         this.updater = new TransactionStateUpdater(
                 store, completion, new TransactionTimeoutScheduler(items, environment), environment.clock());
-        this.expiry = new ExpiredTransactionCleaner(store, completion, producerIds);
+        this.expiry = new ExpiredTransactionCleaner(store, completion, secretIds);
         this.environment = environment;
         this.maxTimeout = maxTimeout;
     }
@@ -102,7 +106,8 @@ public final class TransactionCoordinator {
         ResultOrError<TransactionItem> updated = updater.apply(
                 id,
                 request.deadline(),
-                stored -> InitProducerIdDecider.decide(id, request, stored, producerIds::take, now));
+                stored -> InitProducerIdDecider.withSecretId(
+                        InitProducerIdDecider.decide(id, request, stored, secretIds, now), secretIds));
         return updated.then(item -> {
             if (item.state() instanceof TransactionState.Empty) {
                 return ResultOrError.of(item.next());
@@ -156,9 +161,7 @@ public final class TransactionCoordinator {
     ResultOrError<TransactionItem> decideEnd(EndTransactionRequest request) {
         return TransactionalId.parse(request.transactionalId())
                 .then(id -> updater.applyWithoutMarkers(
-                        id,
-                        request.deadline(),
-                        stored -> EndTransactionDecider.decide(request, stored, producerIds::take)));
+                        id, request.deadline(), stored -> EndTransactionDecider.decide(request, stored, secretIds)));
     }
 
     /** Creates a queue that writes the commit markers of many transactions together, once in each interval. */

@@ -64,9 +64,8 @@ final class PartitionOffsetsAndSizeReaderTest {
 
         assertThat(producers)
                 .containsExactly(
-                        new ActiveProducer(transaction, Optional.of(0), minute, Optional.of(2L)),
-                        new ActiveProducer(
-                                new ProducerEpoch(900, (short) 3), Optional.of(1), minute, Optional.empty()));
+                        new ActiveProducer(new ProducerEpoch(900, (short) 3), Optional.of(1), minute, Optional.empty()),
+                        new ActiveProducer(transaction, Optional.of(0), minute, Optional.of(2L)));
         assertThat(value(process.producers(partition(1)))).isEmpty();
     }
 }

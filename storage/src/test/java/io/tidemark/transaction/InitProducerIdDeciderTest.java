@@ -84,6 +84,17 @@ final class InitProducerIdDeciderTest {
                 .isEqualTo(epoch(900, 0));
     }
 
+    @ParameterizedTest
+    @CsvSource({"Empty, Empty 900.0", "CompleteCommit, Empty 900.0", "Ongoing, PrepareAbort 7.6"})
+    void countedProducerIdIsReplacedOnceItsTransactionHasEnded(String state, String decision) {
+        Optional<TransactionItem> stored = Optional.of(item(TransactionItemSamples.named(state)));
+
+        assertThat(summary(InitProducerIdDecider.withSecretId(
+                        InitProducerIdDecider.decide(ID, newProducer(), stored, NO_NEW_PRODUCER_ID, NOW),
+                        NEW_PRODUCER_ID)))
+                .isEqualTo(decision);
+    }
+
     @Test
     void initProducerIdUpdatesTheTimeoutUnlessATransactionIsOpen() {
         TransactionItem again = written(InitProducerIdDecider.decide(

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.producer.ProducerIds;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -123,11 +124,12 @@ final class TransactionCoordinatorTest {
     @Test
     void repeatedInitProducerRequestReturnsTheSameEpoch() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
+        long id = client.epoch().producerId();
         TestTransactionalProducer lost = client.on(env.process());
         value(client.initAgain());
         value(lost.initAgain());
 
-        assertThat(lost.epoch()).isEqualTo(client.epoch()).hasToString("0.1");
+        assertThat(lost.epoch()).isEqualTo(client.epoch()).hasToString(id + ".1");
     }
 
     /**
@@ -142,7 +144,8 @@ final class TransactionCoordinatorTest {
                 .beforeFirst(
                         call -> call.kind() == StoreCall.CallType.PUT
                                 && call.key().startsWith("X#"),
-                        () -> assertThat(value(other.init())).hasToString("0.1"));
+                        () -> assertThat(value(other.init()))
+                                .hasToString(first.epoch().producerId() + ".1"));
 
         assertThat(error(first.on(env.process(faults)).init())).isEqualTo(KafkaError.CONCURRENT_TRANSACTIONS);
 
@@ -156,17 +159,19 @@ final class TransactionCoordinatorTest {
         setEpoch(ProducerEpoch.LAST);
         TestTransactionalProducer last = new TestTransactionalProducer(env.process());
         value(last.init());
-        assertThat(last.epoch()).hasToString("1000.0");
+        long second = last.epoch().producerId();
+        assertThat(last.epoch().epoch()).isZero();
+        assertThat(second).isNotEqualTo(client.epoch().producerId()).matches(ProducerIds::isSecret);
         setEpoch((short) (ProducerEpoch.LAST - 1));
         TestTransactionalProducer old = TestTransactionalProducer.started(env.process());
-        assertThat(old.epoch()).hasToString("1000." + ProducerEpoch.LAST);
+        assertThat(old.epoch()).hasToString(second + "." + ProducerEpoch.LAST);
         value(old.send(0, "a"));
         EndTransactionRequest commit = old.request(true);
 
         EndTransactionResult ended = value(old.commit());
 
         assertThat(ended.next().epoch()).isZero();
-        assertThat(ended.next().producerId()).isGreaterThan(1_000);
+        assertThat(ended.next().producerId()).isNotEqualTo(second).matches(ProducerIds::isSecret);
         assertThat(value(process.endTransaction(commit))).isEqualTo(ended);
         value(old.send(0, "b"));
         value(old.commit());
@@ -326,9 +331,15 @@ final class TransactionCoordinatorTest {
         assertThat(error(end(watched, "none", 0, 0))).isEqualTo(KafkaError.INVALID_PRODUCER_ID_MAPPING);
         assertThat(error(end(watched, TestTransactionalProducer.ID, 5, 0)))
                 .isEqualTo(KafkaError.INVALID_PRODUCER_ID_MAPPING);
-        assertThat(error(end(watched, TestTransactionalProducer.ID, 0, -1))).isEqualTo(KafkaError.PRODUCER_FENCED);
-        assertThat(error(end(watched, TestTransactionalProducer.ID, 0, 1))).isEqualTo(KafkaError.PRODUCER_FENCED);
-        assertThat(error(end(watched, TestTransactionalProducer.ID, 0, 0))).isEqualTo(KafkaError.INVALID_TXN_STATE);
+        assertThat(error(end(
+                        watched, TestTransactionalProducer.ID, client.epoch().producerId(), -1)))
+                .isEqualTo(KafkaError.PRODUCER_FENCED);
+        assertThat(error(end(
+                        watched, TestTransactionalProducer.ID, client.epoch().producerId(), 1)))
+                .isEqualTo(KafkaError.PRODUCER_FENCED);
+        assertThat(error(end(
+                        watched, TestTransactionalProducer.ID, client.epoch().producerId(), 0)))
+                .isEqualTo(KafkaError.INVALID_TXN_STATE);
         TestTransactionalProducer old = client.on(env.process(faults));
         value(client.abort());
         assertThat(error(old.send(0, "a"))).isEqualTo(KafkaError.INVALID_PRODUCER_EPOCH);

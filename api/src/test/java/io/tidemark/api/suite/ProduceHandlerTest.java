@@ -339,11 +339,14 @@ abstract class ProduceHandlerTest {
 
     @Test
     void binaryProduceAcceptsTransactionalIdAsQueryParameter() {
-        api.post("/v3/clusters/test/producers", "{\"transactional_id\":\"ä/b\"}");
+        long id = api.post("/v3/clusters/test/producers", "{\"transactional_id\":\"ä/b\"}")
+                .json()
+                .path("producer_id")
+                .longValue();
         byte[] batch = BatchWriter.write(
                         List.of(record("a")),
                         CompressionCodec.UNCOMPRESSED,
-                        Optional.of(new ProducerIdAndSequence(0, (short) 0, 0)),
+                        Optional.of(new ProducerIdAndSequence(id, (short) 0, 0)),
                         true)
                 .toByteArray();
         Map<String, String> both = Map.of("content-type", "application/octet-stream", "tidemark-transactional-id", "b");

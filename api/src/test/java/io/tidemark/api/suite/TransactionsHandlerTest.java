@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.producer.ProducerIds;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +27,9 @@ abstract class TransactionsHandlerTest {
 
     @AutoClose
     private final InMemoryApiClient api = new InMemoryApiClient();
+
+    /** That of the last transactional id that the test has started. */
+    private long producerId;
 
     @BeforeEach
     void createTheTopic() {
@@ -44,7 +52,7 @@ abstract class TransactionsHandlerTest {
         assertThat(visible(0)).isEmpty();
 
         assertThat(end("pay", 0, true).text())
-                .isEqualTo("{\"state\":\"CompleteCommit\",\"producer_id\":0,\"producer_epoch\":1}");
+                .isEqualTo("{\"state\":\"CompleteCommit\",\"producer_id\":" + producerId + ",\"producer_epoch\":1}");
         assertThat(visible(0)).containsExactly(0L);
         assertThat(visible(1)).containsExactly(0L);
     }
@@ -54,7 +62,7 @@ abstract class TransactionsHandlerTest {
         init("pay");
         produce("pay", 0, 0, 0);
         assertThat(end("pay", 0, false).text())
-                .isEqualTo("{\"state\":\"CompleteAbort\",\"producer_id\":0,\"producer_epoch\":1}");
+                .isEqualTo("{\"state\":\"CompleteAbort\",\"producer_id\":" + producerId + ",\"producer_epoch\":1}");
         produce("pay", 0, 1, 0);
         end("pay", 1, true);
 
@@ -71,7 +79,7 @@ abstract class TransactionsHandlerTest {
 
         String records = TOPICS + "/orders/partitions/0/records?offset=0&isolation_level=";
         assertThat(api.send("GET", records + "read_committed", octets, "").headers())
-                .containsEntry("tidemark-aborted-transactions", "0:0")
+                .containsEntry("tidemark-aborted-transactions", ProducerIds.forReaders(producerId) + ":0")
                 .containsEntry("tidemark-last-stable-offset", "2")
                 .containsEntry("tidemark-next-offset", "2");
         assertThat(api.send("GET", records + "read_uncommitted", octets, "").headers())
@@ -88,7 +96,8 @@ abstract class TransactionsHandlerTest {
                 .isEqualTo(
                         "{\"kind\":\"KafkaTransaction\",\"metadata\":{\"self\":\"/v3/clusters/test/transactions/pay\","
                                 + "\"resource_name\":\"crn:///kafka=test/transaction=pay\"},\"cluster_id\":\"test\","
-                                + "\"transactional_id\":\"pay\",\"state\":\"Ongoing\",\"producer_id\":0,\"producer_epoch\":0,"
+                                + "\"transactional_id\":\"pay\",\"state\":\"Ongoing\",\"producer_id\":" + producerId
+                                + ",\"producer_epoch\":0,"
                                 + "\"transaction_timeout_ms\":60000,\"start_timestamp\":1777636800000,"
                                 + "\"partitions\":[{\"topic_name\":\"orders\",\"partition_id\":1}]}");
         end("pay", 0, true);
@@ -107,7 +116,7 @@ abstract class TransactionsHandlerTest {
         assertThat(api.get(described.at("/metadata/self").textValue()).json()).isEqualTo(described);
         assertThat(api.post(
                                 TRANSACTIONS + "/a%2Fb:end:end",
-                                "{\"producer_id\":0,\"producer_epoch\":0,\"committed\":false}")
+                                "{\"producer_id\":" + producerId + ",\"producer_epoch\":0,\"committed\":false}")
                         .status())
                 .isEqualTo(200);
     }
@@ -127,7 +136,7 @@ abstract class TransactionsHandlerTest {
     void transactionalIdWithSpecialCharactersWorksAsQueryParameter(String id, String encoded) {
         init(id);
         String address = TRANSACTIONS + "/-?transactional_id=" + encoded;
-        String end = "{\"producer_id\":0,\"producer_epoch\":0,\"committed\":false}";
+        String end = "{\"producer_id\":" + producerId + ",\"producer_epoch\":0,\"committed\":false}";
 
         JsonNode described = api.get(address).json();
         assertThat(described.path("transactional_id").textValue()).isEqualTo(id);
@@ -181,7 +190,7 @@ abstract class TransactionsHandlerTest {
 
         assertThat(api.post(PRODUCERS, "{\"transactional_id\":\"pay\",\"producer_id\":-1,\"producer_epoch\":-1}")
                         .text())
-                .isEqualTo("{\"producer_id\":0,\"producer_epoch\":1}");
+                .isEqualTo("{\"producer_id\":" + producerId + ",\"producer_epoch\":1}");
     }
 
     @ParameterizedTest
@@ -195,11 +204,11 @@ abstract class TransactionsHandlerTest {
                 "{\"transactional_id\":\"t\",\"producer_id\":5,\"producer_epoch\":-1}   | 400 | INVALID_REQUEST",
                 "{\"transactional_id\":\"t\",\"producer_id\":-1,\"producer_epoch\":0}   | 400 | INVALID_REQUEST",
                 "{\"transactional_id\":\"pay\",\"producer_id\":5,\"producer_epoch\":0}  | 409 | PRODUCER_FENCED",
-                "{\"transactional_id\":\"pay\",\"producer_id\":0,\"producer_epoch\":-3} | 409 | PRODUCER_FENCED",
+                "{\"transactional_id\":\"pay\",\"producer_id\":ID,\"producer_epoch\":-3} | 409 | PRODUCER_FENCED",
             })
     void invalidInitProducerRequestFailsAsInKafka(String body, int status, String error) {
         init("pay");
-        HttpAnswer rejected = api.post(PRODUCERS, body);
+        HttpAnswer rejected = api.post(PRODUCERS, body.replace("ID", "" + producerId));
 
         assertThat(rejected.status()).isEqualTo(status);
         assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo(error);
@@ -208,20 +217,21 @@ abstract class TransactionsHandlerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "none, 0,  0, true,  INVALID_PRODUCER_ID_MAPPING",
+        "none, ID, 0, true,  INVALID_PRODUCER_ID_MAPPING",
         "pay,  7,  0, true,  INVALID_PRODUCER_ID_MAPPING",
         "pay, -1,  0, true,  INVALID_PRODUCER_ID_MAPPING",
-        "pay,  0,  1, true,  PRODUCER_FENCED",
-        "pay,  0, -1, false, PRODUCER_FENCED",
-        "pay,  0,  0, true,  INVALID_TXN_STATE",
+        "pay, ID,  1, true,  PRODUCER_FENCED",
+        "pay, ID, -1, false, PRODUCER_FENCED",
+        "pay, ID,  0, true,  INVALID_TXN_STATE",
     })
     void invalidEndTransactionRequestFailsAsInKafka(
-            String id, long producerId, int epoch, boolean committed, String error) {
+            String id, String sent, int epoch, boolean committed, String error) {
         init("pay");
         String before = api.get(TRANSACTIONS).text();
         HttpAnswer rejected = api.post(
                 TRANSACTIONS + "/" + id + ":end",
-                "{\"producer_id\":%d,\"producer_epoch\":%d,\"committed\":%b}".formatted(producerId, epoch, committed));
+                "{\"producer_id\":%s,\"producer_epoch\":%d,\"committed\":%b}"
+                        .formatted(sent.replace("ID", "" + producerId), epoch, committed));
 
         assertThat(rejected.status()).isEqualTo(409);
         assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo(error);
@@ -258,9 +268,10 @@ abstract class TransactionsHandlerTest {
 
         assertThat(produced("pay", 0, 0, 5, 0).path("kafka_error").textValue())
                 .isEqualTo("INVALID_PRODUCER_ID_MAPPING");
-        assertThat(produced("none", 0, 0, 0, 0).path("kafka_error").textValue())
+        assertThat(produced("none", 0, 0, producerId, 0).path("kafka_error").textValue())
                 .isEqualTo("INVALID_PRODUCER_ID_MAPPING");
-        assertThat(produced("pay", 0, 1, 0, 0).path("kafka_error").textValue()).isEqualTo("INVALID_PRODUCER_EPOCH");
+        assertThat(produced("pay", 0, 1, producerId, 0).path("kafka_error").textValue())
+                .isEqualTo("INVALID_PRODUCER_EPOCH");
         assertThat(api.get(TOPICS + "/orders/partitions/0/offset?offset_type=latest")
                         .json()
                         .path("offset")
@@ -268,21 +279,75 @@ abstract class TransactionsHandlerTest {
                 .isZero();
     }
 
+    /** Such a caller knows the transactional id, may write to one topic, and with the job load also reads its batches. */
+    @Test
+    void callerOfOneTopicLearnsNothingWithWhichItCanDisturbATransaction() {
+        for (int i = 0; i < 8; i++) {
+            init("pay");
+        }
+        produce("pay", 0, 7, 0);
+        end("pay", 7, false);
+        produce("pay", 0, 8, 0);
+        HttpAnswer batches = api.send(
+                "GET",
+                TOPICS + "/orders/partitions/0/records?offset=0",
+                Map.of("accept", "application/octet-stream"),
+                "");
+        Set<Long> seen = new HashSet<>();
+        for (RecordBatch batch :
+                MemoryRecords.readableRecords(batches.body().asByteBuffer()).batches()) {
+            batch.ensureValid();
+            seen.add(batch.producerId());
+        }
+        assertThat(seen).hasSize(1).doesNotContain(producerId);
+
+        for (long guess : List.of(0L, 1L, 1_000L, seen.iterator().next())) {
+            JsonNode refused = produced("pay", 1, 8, guess, 0);
+            assertThat(refused.path("kafka_error").textValue()).isEqualTo("INVALID_PRODUCER_ID_MAPPING");
+            assertThat(refused.toString()).doesNotContain("" + producerId);
+            api.post(
+                    TOPICS + "/orders/records",
+                    "{\"partition_id\":0,\"producer_id\":" + guess + ",\"producer_epoch\":99,\"base_sequence\":0}");
+        }
+        assertThat(List.of(
+                        produced("pay", 0, 3, producerId, 0),
+                        produced("pay", 1, 3, producerId, 0),
+                        end("pay", 3, true).json()))
+                .allSatisfy(error -> assertThat(error.path("message").textValue())
+                        .contains("epoch 3")
+                        .doesNotContainPattern("\\b8\\b"));
+
+        produce("pay", 0, 8, 1);
+        assertThat(end("pay", 8, true).status()).isEqualTo(200);
+        assertThat(visible(0)).contains(2L, 7L);
+    }
+
+    @Test
+    void producerIdOfATransactionalIdIsExactAsAJavaScriptNumberAndNotCounted() {
+        init("pay");
+        long first = producerId;
+        init("ship");
+
+        assertThat(List.of(first, producerId)).allMatch(id -> id > 1L << 51 && id < 1L << 53);
+        assertThat(Math.abs(producerId - first)).isGreaterThan(1_000_000);
+    }
+
     private void init(String id) {
-        assertThat(api.post(PRODUCERS, "{\"transactional_id\":\"" + id + "\"}").status())
-                .isEqualTo(200);
+        HttpAnswer answer = api.post(PRODUCERS, "{\"transactional_id\":\"" + id + "\"}");
+        assertThat(answer.status()).isEqualTo(200);
+        producerId = answer.json().path("producer_id").longValue();
     }
 
     private void produce(String id, int partition, int epoch, int sequence) {
-        assertThat(produced(id, partition, epoch, 0, sequence)
+        assertThat(produced(id, partition, epoch, producerId, sequence)
                         .path("error_code")
                         .intValue())
                 .isEqualTo(200);
     }
 
-    private JsonNode produced(String id, int partition, int epoch, long producerId, int sequence) {
+    private JsonNode produced(String id, int partition, int epoch, long sentId, int sequence) {
         String body = "{\"partition_id\":%d,\"transactional_id\":\"%s\",\"producer_id\":%d,\"producer_epoch\":%d,"
-                        .formatted(partition, id, producerId, epoch)
+                        .formatted(partition, id, sentId, epoch)
                 + "\"base_sequence\":" + sequence + ",\"timestamp\":5}";
         return api.post(TOPICS + "/orders/records", body).values().get(0);
     }
@@ -290,7 +355,7 @@ abstract class TransactionsHandlerTest {
     private HttpAnswer end(String id, int epoch, boolean committed) {
         return api.post(
                 TRANSACTIONS + "/" + id + ":end",
-                "{\"producer_id\":0,\"producer_epoch\":%d,\"committed\":%b}".formatted(epoch, committed));
+                "{\"producer_id\":%d,\"producer_epoch\":%d,\"committed\":%b}".formatted(producerId, epoch, committed));
     }
 
     private List<Long> visible(int partition) {

@@ -118,11 +118,11 @@ class CallerPoliciesTest {
     }
 
     @Test
-    void loadAlsoAllowsItsNotesProducerIdsAndReadingSchemas() throws IOException {
+    void loadAlsoAllowsItsNotesAndReadingSchemas() throws IOException {
         Set<String> expected = new TreeSet<>(READ);
         expected.addAll(WRITE);
         expected.addAll(on("tidemark-loads", "getPartition", "listRecords", "fetchRecords", "produceBatch"));
-        expected.addAll(List.of("initProducer", "getSubjectVersion", "getSubjectVersionText", "listReferrers"));
+        expected.addAll(List.of("getSubjectVersion", "getSubjectVersionText", "listReferrers"));
         expected.addAll(List.of("getSchema", "getSchemaText", "listSubjectsOfSchema", "listVersionsOfSchema"));
 
         assertThat(allowedBy("Load")).isEqualTo(expected);
