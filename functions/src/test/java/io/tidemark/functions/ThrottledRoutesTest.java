@@ -146,8 +146,8 @@ final class ThrottledRoutesTest {
             """.lines().toList();
 
     /** The pauses use random numbers, so later ids differ. */
-    private static final Pattern RANDOM =
-            Pattern.compile("\"(topic_id|next_page_token|lock)\":\"[^\"]*\"|\"retry_after_ms\":\\d+|\"producer_id\":\\d{16}");
+    private static final Pattern RANDOM = Pattern.compile(
+            "\"(topic_id|next_page_token|lock)\":\"[^\"]*\"|\"retry_after_ms\":\\d+|\"producer_id\":\\d{16}");
 
     private static final Bytes BATCH = BatchWriter.write(
             List.of(new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())),

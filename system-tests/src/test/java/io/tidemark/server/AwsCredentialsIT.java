@@ -97,7 +97,7 @@ class AwsCredentialsIT {
 
         assertThat(errorOfStart("AWS_PROFILE=work"))
                 .startsWith("tidemark: no AWS credentials found: set AWS_PROFILE and log in")
-                .contains("profileName=work", "Unable to load SSO token");
+                .contains("profileName=work", "aws sso login");
     }
 
     @Test

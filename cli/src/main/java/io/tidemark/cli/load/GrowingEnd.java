@@ -151,7 +151,8 @@ final class GrowingEnd {
         InputSummary summary = requireKept();
         // Only the whole file shows whether a stored record is an earlier copy of its own.
         if (loader.notes().history().childCount(Optional.of(loaded)) > 0
-                || loader.doubledLine(file, records, 0, summary).isPresent()) {
+                || (summary.isExport()
+                        && loader.doubledLine(file, records, 0, summary).isPresent())) {
             throw new Stop();
         }
         Part part = loader.begin(file, LoadHistory.STILL_GROWING, Optional.of(loaded), hashes, file.growth())

@@ -301,11 +301,12 @@ final class Loader {
         return true;
     }
 
-    /** The notes know only files. The records of an export, or those of a topic without notes, can have come in other ways. */
+    /** The notes know only files. The records of an export, a pipe, or a topic without notes can have come in other ways. */
     Optional<Long> doubledLine(
             CheckedFile file, Consumer<CheckedFile.RecordSink> records, long loaded, InputSummary rest) {
+        boolean lacksNotes = history.isEmpty() || file.source().isPipe();
         boolean mayBeStored = rest.isExport()
-                || (history.isEmpty() && !hasNewRows && file.hashes().first().hasOwnTime());
+                || (lacksNotes && !hasNewRows && file.hashes().first().hasOwnTime());
         if (again || !mayBeStored) {
             return Optional.empty();
         }

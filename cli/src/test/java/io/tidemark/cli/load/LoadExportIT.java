@@ -266,6 +266,19 @@ final class LoadExportIT {
     }
 
     @Test
+    void pipeOfValuesWithAStoredLineIsRefused() {
+        List<CommandResult> runs = Stream.of("123", "24")
+                .map(digits ->
+                        digits.replaceAll(".", "2024-03-09T08:15:0$0Z tea\n").getBytes(UTF_8))
+                .map(text -> CommandResult.withInput(
+                        text, () -> CommandResult.of("load", target.topic(), "-", "--url=" + targetServer.url())))
+                .toList();
+
+        assertThat(runs.get(1).err()).contains("already has the record of line 1", "--again");
+        assertThat(target.records()).hasSize(3);
+    }
+
+    @Test
     void nextExportAtOnePathMayRepeatTheLastValue() {
         for (int time = 0; time < 9; time += 3) {
             target.overwrite(FILE, exported(time, time, "on") + exported(time + 1, time + 1, "on"));

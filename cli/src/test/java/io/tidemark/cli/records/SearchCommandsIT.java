@@ -314,7 +314,7 @@ class SearchCommandsIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-        [%s,%s]                 ; --key=time        ; jq -s 'flatten(1) | reverse' FILE | tidemark load TOPIC -
+        [%s,%s]                 ; --format=json     ; jq -s 'flatten(1) | reverse' FILE | tidemark load TOPIC -
         {"a":{"b-c":[%s,%s]}}   ; --records=a.b-c   ; jq '."a"."b-c" |= reverse' FILE | tidemark load TOPIC - --records a.b-c
         {"it's":[%s,%s]}        ; --records=it's    ; jq '."FIELD" |= reverse' FILE | tidemark load TOPIC - --records FIELD
         """)
@@ -324,7 +324,7 @@ class SearchCommandsIT {
                 directory.resolve("states.json"),
                 form.formatted("{\"time\":\"2026-05-21T00:00:00Z\"}", "{\"time\":\"2026-05-20T00:00:00Z\"}"));
 
-        assertThat(run("load", "json", file.toString(), option, "--dry-run")
+        assertThat(run("load", "json", file.toString(), option, "--key=time", "--dry-run")
                         .err()
                         .strip())
                 .endsWith(cure);
@@ -333,12 +333,14 @@ class SearchCommandsIT {
     @Test
     void fileWithALateLineDoesNotRunBackwards(@TempDir Path directory) throws IOException {
         Path file = Files.write(
-                directory.resolve("late.log"),
+                directory.resolve("late.jsonl"),
                 Stream.of(5, 6, 7, 1)
-                        .map(second -> "2026-05-20T14:00:0" + second + "Z done")
+                        .map(second -> "{\"time\":\"2026-05-20T14:00:0" + second + "Z\"}")
                         .toList());
 
-        assertThat(run("load", "late", file.toString(), "--dry-run").err()).isEmpty();
+        assertThat(run("load", "late", file.toString(), "--key=time", "--dry-run")
+                        .err())
+                .isEmpty();
     }
 
     private static CommandResult valueAtNoon(String topic) {
