@@ -18,8 +18,7 @@ class InvokeMaintenanceIT {
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()))) {
             HttpApiClient api = new HttpApiClient(server.url());
             assertThat(api.post("/topics", """
-                {"topic_name":"logs","configs":[{"name":"retention.ms","value":"86400000"}]}""").status())
-                    .isEqualTo(201);
+                {"topic_name":"logs","configs":[{"name":"retention.ms","value":"86400000"}]}""").status()).isEqualTo(201);
             String old = "{\"partition_id\":0,\"timestamp\":1000,\"value\":{\"type\":\"STRING\",\"data\":\"old\"}}";
             assertThat(api.post("/topics/logs/records", old).status()).isEqualTo(200);
 
