@@ -27,12 +27,13 @@ function takeToken(given) {
 }
 
 export class ApiError extends Error {
-  /** @param code absent if a gateway has sent the error, and not Tidemark */
-  constructor(status, message, code, errorName) {
+  /** @param problem the API's JSON. It has no `error_code` if a gateway has sent the error, and not Tidemark. */
+  constructor(status, message, { error_code: code, error_name: errorName, needs } = {}) {
     super(message);
     this.status = status;
     this.code = code;
     this.errorName = errorName;
+    this.needs = needs;
     this.isTemporary = [0, 429, 502, 503, 504].includes(status) || (status === 500 && code === undefined);
   }
 }
@@ -50,20 +51,18 @@ async function call(path, options) {
   }
   user ||= decodeURIComponent(response.headers.get('Tidemark-User') ?? '');
   if (!response.ok) {
-    let message = text;
-    let code;
-    let errorName;
+    let problem = { message: text };
     try {
-      ({ message, error_code: code, error_name: errorName } = JSON.parse(text));
+      problem = { ...JSON.parse(text) };
     } catch {
       // The answer is not JSON, for example because a proxy has sent it. So its text is the error message.
     }
-    if (code === OVER_QUOTA && (!options?.method || path.endsWith(':read'))) {
+    if (problem.error_code === OVER_QUOTA && (!options?.method || path.endsWith(':read'))) {
       reportProblem('You have used up your quota for reading. The page waits, and then goes on.');
       await new Promise((resume) => setTimeout(resume, 1000 * Number(response.headers.get('Retry-After') ?? 1)));
       return call(path, options);
     }
-    throw new ApiError(response.status, message || `HTTP status ${response.status}`, code, errorName);
+    throw new ApiError(response.status, problem.message || `HTTP status ${response.status}`, problem);
   }
   // The answer has one JSON value for each written record. This page writes only one record at a time, so there is only
   // one value.
@@ -106,6 +105,7 @@ const sender = (method) => (path, body, signal, headers) =>
 export const postAtRoot = (path, body) => call(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: asJson(body) });
 export const post = sender('POST');
 export const put = sender('PUT');
+export const patch = sender('PATCH');
 export const remove = (path) => call(cluster + path, { method: 'DELETE' });
 const url = (path) => location.origin + cluster + path;
 export const topicPath = (topic) => `/topics/${segment(topic)}`;

@@ -25,7 +25,7 @@ let staying;
 /** Shows the view for the current URL. */
 async function show() {
   const [path, query = ''] = location.hash.slice(1).split('?');
-  document.querySelector('dialog')?.close();
+  document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
   if (staying?.path === path) {
     await staying.update();
     return;

@@ -32,8 +32,8 @@ export const reportProblem = (text) => flash('notice', text);
 export function ask({ title, content, verb, isDangerous = false, change, after }) {
   const confirm = h('button', { class: isDangerous && 'danger' }, verb);
   const view = location.hash;
-  const dialog = h('dialog', { class: 'card', 'aria-labelledby': 'question', close: () => dialog.remove() }, form({
-    content: [h('h2', { id: 'question' }, title), content],
+  const dialog = h('dialog', { class: 'card', 'aria-label': title, close: () => dialog.remove() }, form({
+    content: [h('h2', {}, title), content],
     // Cancel comes first. So it has the focus in a form without fields, and a second Enter changes nothing.
     buttons: [button('Cancel', () => dialog.close()), confirm],
     change: async () => reportDone(await change()),
@@ -43,7 +43,7 @@ export function ask({ title, content, verb, isDangerous = false, change, after }
       return location.hash === view && after();
     },
   }));
-  document.body.append(dialog);
+  document.body.prepend(dialog);
   dialog.showModal();
   return confirm;
 }

@@ -1,6 +1,7 @@
 /** The configs of a topic, and the button that deletes it. */
 
-import { get, put, remove, topicPath } from './api.js';
+import { get, topicPath } from './api.js';
+import { alterConfigs } from './consent.js';
 import { askToDelete } from './deletion.js';
 import { ask } from './dialog.js';
 import { ACTIONS, button, checkbox, field, h, redraw, table, textInput } from './dom.js';
@@ -84,17 +85,19 @@ export function settingsPanel(topic, partitions, allowed, configs, after, showsD
 }
 
 function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, configs, after) {
-  const path = `${topicPath(topic)}/configs/${name}`;
   const defaultValue = synonyms.find((each) => each.source === 'DEFAULT_CONFIG')?.value ?? '';
   const input = textInput({ value: configText(name, value) });
   const typed = () => configValue(name, input.value.trim());
   const useDefault = checkbox(`Use the default: ${configText(name, defaultValue) || 'empty'}`);
   const effect = h('div', { class: 'effect', role: 'status' });
-  const confirm = ask({
+  ask({
     title: `Edit a config of ${topic}`,
     content: h('div', { input: preview }, field(name, input, hintFor(name)), !isDefault && useDefault, effect),
     verb: 'Save',
-    change: async () => (useDefault.control.checked ? remove(path) : put(path, { value: typed() })).then(() => `Saved ${name}.`),
+    change: async () => {
+      await alterConfigs(topic, [useDefault.control.checked ? { name, operation: 'DELETE' } : { name, value: typed() }]);
+      return `Saved ${name}.`;
+    },
     after,
   });
 
@@ -109,10 +112,7 @@ function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, conf
     }
     const changed = configs.map((config) => (config.name === name ? { name, value: next } : config));
     const isRetention = RETENTION.includes(name) && (name === 'cleanup.policy' ? /^(delete|compact|[, ])*$/ : /^[-+]?\d+$/).test(next);
-    const losesRecords = isRetention && keepsLess(limits(changed), limits(configs));
-    redraw(effect, isRetention ? `Retention: ${retention(changed)}.` : withUnit(name, next),
-      losesRecords && h('small', { class: 'problem' }, 'The other records can be deleted within minutes. This cannot be undone.'));
-    confirm.classList.toggle('danger', losesRecords);
+    redraw(effect, isRetention ? `Retention: ${retention(changed)}.` : withUnit(name, next));
   }
 
   preview();
@@ -123,8 +123,6 @@ function hintFor(name) {
   const hint = { ms: 'such as 90s, 30d or 1y', bytes: 'such as 500MB or 2GiB', index: 'true or false' }[name.split('.').at(-1)];
   return name === 'retention.ms' ? `${hint}, or forever` : hint;
 }
-
-const keepsLess = (next, now) => next.ms < now.ms || next.bytes < now.bytes || (next.isCompacted && !now.isCompacted);
 
 /** Returns a number of milliseconds or bytes in a larger unit; undefined for other values. */
 function withUnit(name, value) {

@@ -1,6 +1,7 @@
 /** Views for the Iceberg tables of topics. */
 
 import { get, getAtRoot, getIfKnown, list, post, remove, topicPath, user } from './api.js';
+import { alterConfigs } from './consent.js';
 import { ask } from './dialog.js';
 import { button, checkbox, copyButton, field, h, redraw, title } from './dom.js';
 import { form } from './form.js';
@@ -61,7 +62,7 @@ export async function fillTablePanel(panel, topic) {
 }
 
 function configure(topic, configs) {
-  return post(`${topicPath(topic)}/configs:alter`, { data: Object.entries(configs).map(([name, value]) => ({ name, value })) });
+  return alterConfigs(topic, Object.entries(configs).map(([name, value]) => ({ name, value })));
 }
 
 function creation(topic, hasSchema, refresh) {
@@ -93,7 +94,7 @@ function details(table, allowed, mayAddSchema, refresh) {
     ['Lag', lag(table)],
     table.missed_offsets > 0 && ['Missed', `${count(table.missed_offsets, 'offset')}, deleted before a run copied them`],
     ['Rows with errors', table.rows_with_error
-      ? h('span', { class: 'problem' }, `${number(table.rows_with_error)}. A value of each does not fit, and its column kafka_error says why.`) : 'none'],
+      ? h('span', { class: 'problem' }, `${count(table.rows_with_error, 'row')} with a value that does not fit. The column kafka_error says why.`) : 'none'],
     ['Metadata', table.metadata_location ?? 'The next run creates the table.'],
     refused.length > 0 && ['Spark refuses', h('span', { class: 'problem' }, refused.join(', '))],
     table.repairing && ['Repair', 'The next runs replace the columns that Spark refuses.'],

@@ -3,7 +3,7 @@ import { consumersPanel } from './consumers.js';
 import { reportProblem } from './dialog.js';
 import { h, redraw, title } from './dom.js';
 import { Export } from './export.js';
-import { number, size } from './format.js';
+import { partitionsPanel } from './partitions.js';
 import { RecordTable } from './records.js';
 import { lacking } from './rights.js';
 import { readScene } from './scene.js';
@@ -50,19 +50,20 @@ export async function showTopic(main, isCurrent, topic, stays) {
   timeline.element.hidden = scene.partitions.every((partition) => partition.high_watermark === partition.log_start_offset);
   search.hint.before(timeline.legend);
   const subtitle = h('span', { class: 'late' });
-  const [partitions, settings, iceberg] = [h('div'), h('div', { class: 'settings' }), h('div')];
+  const partitions = partitionsPanel(topic, allowed.includes('ALTER'), go);
+  const [settings, iceberg] = [h('div', { class: 'settings' }), h('div')];
   let shownSettings;
   let summarized;
   drawSettings();
   const tabs = tabsOf(go, [
     ['Records', mayRead ? table.element : lacking('READ')],
     allowed.includes('WRITE') ? ['Write', ...writeForm(topic, () => go({}))] : ['Write', lacking('WRITE')],
-    ['Partitions', partitions],
+    ['Partitions', partitions.element],
     ['Consumers', ...consumersPanel(topic, allowed, () => view.from)],
     ['Settings', settings, reloadConfigs],
     configs ? ['Table', iceberg, () => fillTablePanel(iceberg, topic)] : ['Table', lacking('DESCRIBE_CONFIGS')],
   ]);
-  const parts = [tabs, ...(mayRead ? [search, exports, table, timeline] : [])];
+  const parts = [tabs, partitions, ...(mayRead ? [search, exports, table, timeline] : [])];
 
   async function go(change, typedField) {
     if (isCurrent()) {
@@ -93,7 +94,6 @@ export async function showTopic(main, isCurrent, topic, stays) {
     const read = await nextScene;
     if (drawn === view && isCurrent()) {
       scene = { ...read, view };
-      redraw(partitions, scene.error ? h('p', { class: 'problem' }, scene.error.message) : partitionTable(scene.partitions));
       await Promise.all([...parts.map((part) => part.load(scene)), summarize()]);
     }
   }
@@ -106,7 +106,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
 
   /** A new panel would lose the focus. */
   function drawSettings() {
-    const wanted = JSON.stringify([configs, scene.partitions.map((partition) => partition.key_index), scene.partitions.length]);
+    const wanted = JSON.stringify([configs, scene.partitions.map((partition) => partition.key_index)]);
     if (wanted !== shownSettings) {
       shownSettings = wanted;
       redraw(settings, settingsPanel(topic, scene.partitions, allowed, configs, () => go({}).then(reloadConfigs), settings.querySelector('details')?.open));
@@ -134,19 +134,6 @@ export async function showTopic(main, isCurrent, topic, stays) {
   });
   redraw(main, title(topic, { up: ['', 'Topics'], subtitle }), mayRead && timeline.element, tabs.element);
   await draw();
-}
-
-function partitionTable(partitions) {
-  const names = ['Partition', 'Log start', 'Last stable offset', 'End', 'Offsets', 'Size'];
-  return h('table', { class: 'partitions' },
-    h('thead', {}, h('tr', {}, names.map((name) => h('th', { scope: 'col', class: 'number' }, name)))),
-    h('tbody', {}, partitions.map((partition) => h('tr', {}, [
-      partition.partition_id,
-      partition.log_start_offset,
-      partition.last_stable_offset,
-      partition.high_watermark,
-      partition.high_watermark - partition.log_start_offset,
-    ].map((value) => h('td', { class: 'number' }, number(value))), h('td', { class: 'number' }, size(partition.size_bytes))))));
 }
 
 /** Returns the tabs as a part. The arrow keys select another one. A panel's third entry gets the scene when the panel opens. */

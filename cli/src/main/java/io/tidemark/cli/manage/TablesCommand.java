@@ -155,8 +155,7 @@ public final class TablesCommand implements Runnable {
         String content = missed == 0
                 ? "The table has all records. "
                 : "The table has caught up. Offsets that were deleted before a run copied them: " + missed + ". ";
-        listing.say(content + howToOpen(table));
-        rowsWithError(table).ifPresent(listing::say);
+        listing.say(content + rowsWithError(table).map(note -> note + " ").orElse("") + howToOpen(table));
     }
 
     private static Optional<String> rowsWithError(JsonNode table) {

@@ -116,8 +116,12 @@ final class CreationPageIT extends PageWithLogins {
         browser.type(typed);
         user.sees("dialog .effect", preview);
 
-        user.confirm("Save");
+        user.click("Save");
+        if (!stored.equals("-1")) {
+            user.click("Go on");
+        }
 
+        user.sees("#done", "Saved");
         assertThat(config(topic, name)).isEqualTo(stored);
     }
 

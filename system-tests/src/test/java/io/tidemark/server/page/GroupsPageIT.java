@@ -190,7 +190,7 @@ class GroupsPageIT extends PageWithLogins {
                     () -> !member.poll(Duration.ofMillis(100)).isEmpty());
             open(ADMIN, path + "?tab=settings");
             user.click("Delete topic");
-            assertThat(user.sees("dialog", "1,000 records"))
+            assertThat(user.sees("dialog", "now about 1,000"))
                     .contains(
                             "subscription mailer, which calls http://127.0.0.1:1/mail",
                             "group " + group,

@@ -59,23 +59,25 @@ class TopicsPageIT extends PageWithLogins {
 
     @Test
     void configIsSetAndReturnedToItsDefault() throws IOException {
+        write(topic, "tea");
         open(userWho(ResourceType.TOPIC, topic, AclOperation.DESCRIBE, AclOperation.ALTER_CONFIGS), "topics/" + topic);
         user.click("Settings");
         user.looksAt("settings");
         user.click("Edit retention.ms");
         browser.type("36h");
-        assertThat(user.sees("dialog", "records kept for 36 hours")).contains("cannot be undone");
+        user.sees("dialog", "records kept for 36 hours");
         user.looksAt("config");
         browser.press("Enter");
+        user.confirm("Go on");
         user.sees(".subtitle", "records kept for 36 hours");
         assertThat(retention().path("value").asText()).isEqualTo("129600000");
 
         user.click("Edit retention.ms");
-        user.click("Use the default: 7 days");
-        assertThat(user.sees("dialog", "records kept for 7 days")).doesNotContain("cannot be undone");
+        user.click("Use the default: forever");
+        user.sees("dialog", "records kept forever");
         user.confirm("Save");
 
-        user.sees(".configs", "retention.ms 7 days default");
+        user.sees(".configs", "retention.ms forever default");
         assertThat(retention().path("is_default").asBoolean()).isTrue();
     }
 

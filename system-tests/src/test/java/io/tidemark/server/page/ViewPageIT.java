@@ -158,7 +158,8 @@ class ViewPageIT extends PageWithLogins {
         writeMinutes(0, 3);
         open(ADMIN, "topics/" + topic + FIRST_HOUR + "&tab=write");
         user.fill("Value", "milk");
-        user.choose("Partition", "2");
+        user.sees(".write", "Partition");
+        browser.run("[...document.querySelectorAll('.write select')].at(-1).value = '2'");
         user.click("Write record");
         user.sees(".write [role=status]", "Stored in partition 2 at offset 1");
 

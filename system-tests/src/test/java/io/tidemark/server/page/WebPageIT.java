@@ -770,7 +770,7 @@ class WebPageIT {
                 .contains("Rows with a value that does not fit: 1.");
 
         user.click("Refresh");
-        String shown = user.sees(".iceberg", "Rows with errors 1.");
+        String shown = user.sees(".iceberg", "Rows with errors 1 row with");
         assertThat(shown).contains(takesSchema ? "price long from the schema" : "Add the columns of the schema");
         user.looksAt("table-" + takesSchema);
         send("DELETE", "/topics/" + topic + "/table", "undefined");

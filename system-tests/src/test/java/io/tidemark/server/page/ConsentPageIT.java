@@ -1,0 +1,118 @@
+package io.tidemark.server.page;
+
+import static io.tidemark.server.access.SecureServer.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Nightly;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that the page asks for each change to which the API wants consent. Each test has a topic with one record. */
+class ConsentPageIT extends PageWithLogins {
+    private static final String QUESTION = "This cannot be undone";
+    private static final String PROBLEM = "dialog [role=alert]";
+
+    private String topic;
+
+    @BeforeEach
+    void createTopic() {
+        topic = newTopic("orders", 1);
+        admin.json("POST", "topics/" + topic + "/records", "{'key':{'type':'STRING','data':'a'}}");
+    }
+
+    @Test
+    void retentionThatSomebodyHasRaisedMeanwhileIsLoweredOnlyAfterAQuestion() throws IOException {
+        set("retention.ms", "86400000");
+        edit("retention.ms", "2d");
+        set("retention.ms", "-1");
+
+        user.click("Save");
+
+        assertThat(user.sees("dialog", QUESTION)).contains("retention.ms");
+        user.looksAt("consent");
+        browser.press("Enter");
+        user.sees(PROBLEM, "Nothing was changed");
+        assertThat(config("retention.ms")).isEqualTo("-1");
+        user.click("Save");
+        user.confirm("Go on");
+        assertThat(config("retention.ms")).isEqualTo("172800000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "min.compaction.lag.ms, cleanup.policy, compact",
+        "tidemark.table.retention.ms, tidemark.table.enable, true"
+    })
+    @Nightly
+    void lowerValueNeedsConsentAndAHigherOneDoesNot(String name, String switchName, String switchValue) {
+        set(name, "864000000");
+        set(switchName, switchValue);
+        edit(name, "20d");
+        user.confirm("Save");
+        edit(name, "1d");
+
+        user.click("Save");
+
+        assertThat(user.sees("dialog", QUESTION)).contains(name);
+        assertThat(config(name)).isEqualTo("1728000000");
+        user.confirm("Go on");
+        assertThat(config(name)).isEqualTo("86400000");
+    }
+
+    @Test
+    @Nightly
+    void morePartitionsNeedConsent() throws IOException {
+        askForSixPartitions();
+
+        user.sees("dialog", QUESTION);
+        assertThat(partitions()).isOne();
+        user.confirm("Go on");
+
+        user.sees(".subtitle", "6 partitions");
+        assertThat(user.texts(".partitions tbody tr")).hasSize(6);
+        user.looksAt("partitions");
+    }
+
+    @Test
+    @Nightly
+    void compactedTopicWithRecordsGetsNoMorePartitions() {
+        set("cleanup.policy", "compact");
+
+        askForSixPartitions();
+
+        user.sees(PROBLEM, "compacted");
+        assertThat(partitions()).isOne();
+    }
+
+    private void askForSixPartitions() {
+        open(ADMIN, "topics/" + topic + "?tab=partitions");
+        user.click("Add partitions");
+        user.fill("Partitions in all", "6");
+        user.click("Add");
+    }
+
+    private void edit(String name, String typed) {
+        open(ADMIN, "topics/" + topic + "?tab=settings");
+        user.click("Edit " + name);
+        browser.type(typed);
+    }
+
+    private void set(String name, String value) {
+        assertThat(admin.send("PUT", "topics/" + topic + "/configs/" + name, "{'value':'" + value + "'}")
+                        .statusCode())
+                .isEqualTo(204);
+    }
+
+    private String config(String name) {
+        return admin.json("GET", "topics/" + topic + "/configs/" + name, "")
+                .path("value")
+                .asText();
+    }
+
+    private int partitions() {
+        return admin.json("GET", "topics/" + topic, "").path("partitions_count").asInt();
+    }
+}
