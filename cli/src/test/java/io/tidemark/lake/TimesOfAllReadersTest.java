@@ -54,7 +54,7 @@ final class TimesOfAllReadersTest {
             2026-05-20T25:00:00Z           | -                        | - | - | -
             20/May/2026:16:00:00 +0000     | 2026-05-20T16:00:00Z     | - | - | -
             1969-12-31T00:00:00Z           | -                        | 1969-12-31T00:00:00Z | 1969-12-31T00:00:00Z | -
-            1779292800                     | 2026-05-20T16:00:00Z     | 1970-01-21T14:14:52.800Z | 1970-01-21T14:14:52.800Z | -
+            1779292800                     | 2026-05-20T16:00:00Z     | -                        | -                        | -
             """)
     void textMeansTheListedMoment(
             String text, String load, String withZone, String without, String http, @TempDir Path directory) {
