@@ -25,8 +25,8 @@ BOUNDED_PATTERNS = {
         r"arn:[a-z-]+:execute-api:[a-z0-9-]+:\d{12}:[a-z0-9]+/[\w$-]+/(GET|POST|PUT|DELETE)"
         r"/v3/clusters/[\w-]+/topics/[\w.-]+/partitions/\*/(records|offset)"
     ),
-    "reads of the partitions of one topic": (
-        r"arn:[a-z-]+:execute-api:[a-z0-9-]+:\d{12}:[a-z0-9]+/[\w$-]+/GET/v3/clusters/[\w-]+/topics/[\w.-]+/partitions/\*"
+    "reads of the partitions and the configs of one topic": (
+        r"arn:[a-z-]+:execute-api:[a-z0-9-]+:\d{12}:[a-z0-9]+/[\w$-]+/GET/v3/clusters/[\w-]+/topics/[\w.-]+/(partitions/|configs)\*"
     ),
 }
 
