@@ -10,7 +10,6 @@ import java.util.Optional;
 final class GroupOffsets {
     static final String GROUPS = "/consumer-groups";
 
-    private final String group;
     private final Map<Partition, JsonNode> lags = new HashMap<>();
 
     private record Partition(String topic, int number) {
@@ -25,8 +24,7 @@ final class GroupOffsets {
     }
 
     /** The lags are those of the API, which lists only partitions with a committed offset. */
-    GroupOffsets(String group, Iterable<JsonNode> committedLags) {
-        this.group = group;
+    GroupOffsets(Iterable<JsonNode> committedLags) {
         committedLags.forEach(lag -> lags.put(Partition.of(lag), lag));
     }
 

@@ -117,8 +117,8 @@ final class GroupSeekCommand implements Runnable {
         if (lags.isEmpty() && by.isPresent()) {
             throw new CommandFailure("There is no group " + group + ". Create it with --to or --offset." + hint);
         }
-        GroupOffsets before = new GroupOffsets(
-                group, lags.<Iterable<JsonNode>>map(list -> list.path("data")).orElse(List.of()));
+        Optional<Iterable<JsonNode>> commits = lags.map(list -> list.path("data"));
+        GroupOffsets before = new GroupOffsets(commits.orElse(List.of()));
         Map<Integer, Long> targets = dryRun ? preview(api, ranges, before, time) : commit(api, ranges, before, time);
         List<Move> moves = ranges.stream()
                 .map(range -> new Move(range, before.committed(range), targets.getOrDefault(range.partition(), 0L)))
