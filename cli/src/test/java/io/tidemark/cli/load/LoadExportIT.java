@@ -269,7 +269,7 @@ final class LoadExportIT {
     void pipeOfValuesWithAStoredLineIsRefused() {
         List<CommandResult> runs = Stream.of("123", "24")
                 .map(digits ->
-                        digits.replaceAll(".", "2024-03-09T08:15:0$0Z tea\n").getBytes(UTF_8))
+                        digits.replaceAll("\\d", "2024-03-09T08:15:0$0Z tea\n").getBytes(UTF_8))
                 .map(text -> CommandResult.withInput(
                         text, () -> CommandResult.of("load", target.topic(), "-", "--url=" + targetServer.url())))
                 .toList();

@@ -29,14 +29,14 @@ final class ServerHeapTest {
         }
     }
 
-    /** The start script chooses these heaps. Release 0.3.0 had the limits. */
+    /** The start script chooses these heaps. */
     @ParameterizedTest
     @CsvSource({"DIRECTORY,2048", "AWS,2048", "MEMORY,4608"})
     void defaultHeapHolds2000ConnectionsAnd128MibOfOffsetsAlsoWithTls(Stores stores, long megabytes)
             throws IOException {
         ServerHeap heap = new ServerHeap(megabytes << 20, stores, true);
 
-        assertThat(Files.readString(Path.of("../tidemark"))).contains("wanted=" + megabytes);
+        assertThat(Files.readString(Path.of("../tidemark"))).contains("server_heap=" + megabytes + "m ");
         assertThat(NetworkLimits.of(heap).maxConnections()).isEqualTo(2_000);
         assertThat(heap.bytes(ServerPool.COMMITTED_OFFSETS)).isGreaterThanOrEqualTo(128L << 20);
     }
