@@ -391,7 +391,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: "#/components/schemas/ConfigChanges"
+              $ref: "#/components/schemas/GroupConfigChanges"
       responses:
         "204":
           description: the configs were changed
@@ -4902,28 +4902,36 @@ components:
       type: object
       required: [data]
       properties:
-        data:
-          type: array
-          maxItems: 100
-          items:
-            type: object
-            required: [name]
-            properties:
-              name: {type: string}
-              operation:
-                description: SET if it is absent
-                enum: [SET, DELETE, null]
-              value:
-                description: required for SET, not allowed for DELETE
-                type: [string, "null"]
-            additionalProperties: false
+        data: {$ref: "#/components/schemas/ConfigChangeList"}
         validate_only:
           description: true to check the request without changing a config
           type: [boolean, "null"]
-        allow:
-          description: only for a topic
-          $ref: "#/components/schemas/Allow"
+        allow: {$ref: "#/components/schemas/Allow"}
       additionalProperties: false
+    GroupConfigChanges:
+      type: object
+      required: [data]
+      properties:
+        data: {$ref: "#/components/schemas/ConfigChangeList"}
+        validate_only:
+          description: true to check the request without changing a config
+          type: [boolean, "null"]
+      additionalProperties: false
+    ConfigChangeList:
+      type: array
+      maxItems: 100
+      items:
+        type: object
+        required: [name]
+        properties:
+          name: {type: string}
+          operation:
+            description: SET if it is absent
+            enum: [SET, DELETE, null]
+          value:
+            description: required for SET, not allowed for DELETE
+            type: [string, "null"]
+        additionalProperties: false
     Payload:
       description: |
         A key or a value. For a type with a schema, give at most one of `schema`, `schema_id` and `schema_version`.
