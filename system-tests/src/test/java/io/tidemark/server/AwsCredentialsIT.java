@@ -175,6 +175,8 @@ class AwsCredentialsIT {
                     .replaceFirst(".*Credential=(\\w+)/.*", "$1"));
             if (exchange.getRequestHeaders().containsKey("X-Amz-Target")) {
                 send(exchange, 200, "{}");
+            } else if (exchange.getRequestURI().toString().contains("list-type=2")) {
+                send(exchange, 200, "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>");
             } else {
                 send(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>");
             }

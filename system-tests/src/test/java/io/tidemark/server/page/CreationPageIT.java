@@ -40,6 +40,7 @@ final class CreationPageIT extends PageWithLogins {
         JsonNode queue = admin.json("GET", "topics/" + topic + "/queues/" + group, "");
         assertThat(queue.path("retry_backoff_ms").intValue()).isEqualTo(10_000);
         fillConsumer(ADMIN, "queue", group);
+        user.sees("dialog", "keeps them"); // this text moves the button
         user.click("Create");
         user.sees(PROBLEM, "has a queue with this name already");
     }
