@@ -125,8 +125,7 @@ class OpenApiCheckerTest {
                 .isEqualTo(HttpLimits.MAX_PARTITIONS);
         assertThat(schema("Deletion").at("/properties/partitions/maxItems").intValue())
                 .isEqualTo(HttpLimits.MAX_PARTITIONS);
-        assertThat(schema("ConfigChanges").at("/properties/data/maxItems").intValue())
-                .isEqualTo(HttpLimits.MAX_CONFIGS);
+        assertThat(schema("ConfigChangeList").at("/maxItems").intValue()).isEqualTo(HttpLimits.MAX_CONFIGS);
     }
 
     @Test
