@@ -3096,7 +3096,9 @@ components:
     isolation_level:
       name: isolation_level
       in: query
-      description: which records the reader can see
+      description: |
+        Which records the reader can see. The default is `read_committed`, but `read_uncommitted` for lookups of offsets
+        and for raw batches. Without this parameter, a page token goes on with the level of its first page.
       schema:
         $ref: "#/components/schemas/IsolationLevel"
     split_bytes:
@@ -3110,9 +3112,7 @@ components:
     range_from:
       name: from
       in: query
-      description: |
-        The first time of the range. A number that looks like microseconds, nanoseconds or a date such as 20260520 is
-        an error.
+      description: the first time of the range
       schema:
         $ref: "#/components/schemas/TimestampText"
     range_to:
@@ -3815,8 +3815,6 @@ components:
       type: object
       required: [kind, metadata, data]
       properties:
-        warning:
-          $ref: "#/components/schemas/Warning"
         kind: {const: KafkaConsumerGroupOffsetList}
         metadata: {type: object}
         data:
@@ -3845,21 +3843,19 @@ components:
       description: |
         Epoch milliseconds, a date (its start in UTC), or RFC 3339 with any offset; not before 1970. The seconds may be
         left out, and the offset may be `+0200` or `+02`. A number from 1000000000 to 99999999999 is an error, because
-        it looks like seconds.
+        it looks like seconds. So is one that looks like microseconds, nanoseconds or a date such as 20260520.
       type: string
       pattern: "^([0-9]{1,19}|[0-9]{4}-[0-9]{2}-[0-9]{2}([Tt ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,30})?)? ?([Zz]|[+-][0-9]{2}(:?[0-9]{2})?))?)$"
     Warning:
       description: |
-        Present if the request was carried out, but probably does not do what was meant: a time looks like
-        microseconds, nanoseconds or a date such as 20260520; a header's `value` looks like text and not like base64;
-        or a record is already older than the topic's `retention.ms`.
+        Present if the request was carried out, but probably does not do what was meant: a header's `value`
+        is base64 but looks like a word, or a record is already older than the topic's `retention.ms`.
       type: string
     PartitionId:
       type: integer
       format: int32
     IsolationLevel:
       enum: [read_uncommitted, read_committed]
-      default: read_uncommitted
     Format:
       description: |
         `auto` returns JSON objects and arrays as JSON, other text as STRING, and everything else as BINARY. With
@@ -4985,7 +4981,7 @@ components:
       properties:
         name: {type: string}
         value:
-          description: a base64 string
+          description: a base64 string, with its padding
           type: [string, "null"]
         text:
           description: |
@@ -5244,8 +5240,6 @@ components:
       type: object
       required: [kind, high_watermark, last_stable_offset, log_start_offset, next_offset, data]
       properties:
-        warning:
-          $ref: "#/components/schemas/Warning"
         kind: {const: KafkaRecordList}
         high_watermark:
           $ref: "#/components/schemas/Offset"
@@ -5348,6 +5342,7 @@ components:
       properties:
         kind: {const: KafkaRecordPage}
         topic_id: {type: string, format: uuid, description: only with `end_offsets`}
+        compacted: {const: true, description: "only with `end_offsets`: the topic is compacted, so the written order decides the state of a key"}
         end_offsets:
           description: |
             Where each selected partition ends for this read. With `read_committed`, that is the last stable offset. The first
@@ -5476,6 +5471,9 @@ components:
       required: [count, example]
       properties:
         count: {type: integer, format: int64, minimum: 1}
+        needs_decimal_mark:
+          description: present if `decimal_mark` would decide whether one of these records matches. The example is then its value
+          const: true
         example:
           description: One such value. Texts are cut to 60 characters.
           type: object
@@ -5572,8 +5570,6 @@ components:
       type: object
       required: [kind, topic_name, partition_id, offset, timestamp, leader_epoch]
       properties:
-        warning:
-          $ref: "#/components/schemas/Warning"
         kind: {const: KafkaPartitionOffset}
         topic_name: {type: string}
         partition_id:
@@ -5639,8 +5635,6 @@ components:
             type: object
             required: [topic_name, partition_id, offset, timestamp, leader_epoch, kafka_error, kafka_error_code]
             properties:
-              warning:
-                $ref: "#/components/schemas/Warning"
               topic_name: {type: string}
               partition_id:
                 $ref: "#/components/schemas/PartitionId"

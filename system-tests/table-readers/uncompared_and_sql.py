@@ -50,12 +50,16 @@ def amount() -> tuple[str, dict[str, float]]:
         ("n/a", {}),
         ("", {}),
     ]
-    return chance.choice(cells)
+    cell, numbers = chance.choice(cells)
+    # Without a named mark, a number is judged if each mark gives the same answer.
+    if numbers and len({numbers.get(mark, 0) > 750 for mark in ("point", "comma")}) == 1:
+        numbers.setdefault("", max(numbers.values()))
+    return cell, numbers
 
 
-def tidemark(*words: str) -> subprocess.CompletedProcess[str]:
+def tidemark(*words: str, status: int = 0) -> subprocess.CompletedProcess[str]:
     result = subprocess.run(["./tidemark", *words, "--url", URL], capture_output=True, text=True, check=False)
-    assert result.returncode == 0, result.stderr
+    assert result.returncode == status, result.stderr
     return result
 
 
@@ -105,7 +109,8 @@ for (pattern, sql), mark in itertools.product(SEARCHES, ["", "point", "comma"]):
     *_, last = pages("histogram", buckets=1, **search)
     assert (last["data"][0]["at_least"], uncompared(last)) == (len(wanted), unknown), (sql, mark)
 for form in "jsonl", "value":
-    printed = tidemark("read", TOPIC, "--where=amount>750", f"--format={form}")
-    assert len(printed.stdout.splitlines()) == len(select("", ABOVE_SQL))
-    assert f" {len(select('', ABOVE_SQL + ' IS NULL')):,} records were left out" in printed.stderr, printed.stderr
+    assert "--decimal-mark point" in tidemark("read", TOPIC, "--where=amount>750", f"--format={form}", status=1).stderr
+    printed = tidemark("read", TOPIC, "--where=amount>750", f"--format={form}", "--decimal-mark=point")
+    assert len(printed.stdout.splitlines()) == len(select("point", ABOVE_SQL))
+    assert f" {len(select('point', ABOVE_SQL + ' IS NULL')):,} records were left out" in printed.stderr, printed.stderr
 print(f"reads and histograms count uncompared records as SQL does, with the seed {SEED}")

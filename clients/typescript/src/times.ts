@@ -61,5 +61,6 @@ function fromText(text: string): number {
 
 export function forApi(time: Time | null | undefined): number | string | undefined {
   const ms = time === undefined || time === null ? undefined : timeMs(time);
-  return ms === undefined || ms >= FIRST_CLEAR_MS ? ms : new Date(ms).toISOString();
+  // Some numbers of the year 1976 look like the digits of a date, which the API refuses too.
+  return ms === undefined || ms >= 3 * FIRST_CLEAR_MS ? ms : new Date(ms).toISOString();
 }

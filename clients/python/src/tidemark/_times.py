@@ -75,4 +75,5 @@ def _from_text(text: str) -> int | None:
 
 def for_api(value: Time) -> int | str:
     ms = time_ms(value)
-    return ms if ms >= _FIRST_CLEAR_MS else (EPOCH + ms * _MS).isoformat()
+    # Some numbers of the year 1976 look like the digits of a date, which the API refuses too.
+    return ms if ms >= 3 * _FIRST_CLEAR_MS else (EPOCH + ms * _MS).isoformat()

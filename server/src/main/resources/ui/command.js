@@ -8,7 +8,7 @@ export const WITH_LOGIN = token ? ', with the --url and the login of this page' 
 /** @param query the parameters of a range, or `partition` and `offset` */
 export function readCommand(topic, { from, to, partition, offset, key, filters, decimal_mark: mark, search, ignore_case: ignoresCase, order }, format) {
   // The port of `tidemark page` serves no commands.
-  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, filters, 'decimal-mark': mark, grep: search, 'grep-in': search && 'all', format })
+  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, filters, 'decimal-mark': mark, grep: search, format })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name}=${quote(String(value))}`);
   return ['tidemark read', ...options, ignoresCase && '--ignore-case', order === 'newest' && '--newest', '--', quote(topic)].filter(Boolean).join(' ');

@@ -1,6 +1,6 @@
 /** Says which conditions probably mean something else than the user thinks, and why an answer is empty. The commands do the same, in SearchHints.java. */
 
-import { allowedEntry, equalsText, field, isNumber, isOrdering, isTime, nameOf, needsCase, operand, quoted, textOf } from './conditions.js';
+import { allowedEntry, equalsText, field, isNumber, isOrdering, isTime, nameOf, needsCase, operand, pathOf, quoted, textOf } from './conditions.js';
 import { iso } from './format.js';
 import { nearestName } from './nearest.js';
 import { isObject, newest, sample } from './sample.js';
@@ -20,7 +20,7 @@ const PERIOD = /^[1-8]\d{3}(-\d\d){0,2}$/;
 export async function hintsFor(topic, range, conditions, hasRecords, signal, ignoresCase) {
   const areMet = hasRecords && !conditions.some((condition) => condition.beginsAlternative);
   const doubtful = conditions.filter((condition) => !areMet || condition.operator !== '=' || PERIOD.test(textOf(condition.value))
-    || (!ignoresCase && hasCase(condition)));
+    || (!ignoresCase && hasCase(condition)) || isBareWord(condition));
   if (hasRecords !== false && !doubtful.length) {
     return [];
   }
@@ -46,11 +46,11 @@ export async function hintsFor(topic, range, conditions, hasRecords, signal, ign
     return page ? page.data.length > 0 : otherwise;
   };
 
-  const rules = areMet ? [hiddenField, severalValues, wholePeriod, keptUnread, thousands]
-    : [hiddenField, missingField, severalValues, wholePeriod, otherCase, keptUnread, thousands, textField, numberKey];
+  const rules = areMet ? [hiddenField, severalValues, wholePeriod, otherField, keptUnread, thousands]
+    : [hiddenField, missingField, severalValues, wholePeriod, otherCase, otherField, keptUnread, thousands, textField, numberKey];
   const hints = new Set();
   for (const condition of records.length ? doubtful : []) {
-    for (const rule of areMet && condition.operator === '=' ? [wholePeriod, otherCase] : rules) {
+    for (const rule of areMet && condition.operator === '=' ? [wholePeriod, otherCase, otherField] : rules) {
       const hint = await rule(condition, { records, fields, conditions, find, finds, findInSample, range, ignoresCase });
       if (hint) {
         hints.add(hint);
@@ -66,6 +66,12 @@ const written = (path, operator, value) => (/\s(and|or)\s|[=!<>]/i.test(path) ? 
 
 const hiddenField = ({ path, operator, value }, { fields }) => !path.includes('.') && fields.has(`value.${path}`)
   && `${path} means the whole ${path} of a record. For the field with that name, write value.${path}${operator}${value}`;
+
+const isBareWord = ({ path, operator, value }) => /^[\p{L}_@$]/u.test(value) && operand(value).startsWith('"') && !(path === 'key' && operator === '=');
+
+const otherField = (condition, { fields }) => isBareWord(condition) && fields.has(pathOf(condition.value))
+  && `${written(condition.path, condition.operator, condition.value)} compares with the text ${quoted(condition.value)}, `
+  + `and not with the field ${condition.value}. A condition cannot compare two fields.`;
 
 async function severalValues({ path, operator, value }, { conditions, fields, find, ignoresCase }) {
   const values = value.split(/\s+or\s+/i);

@@ -41,8 +41,8 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
                 deadline);
     }
 
-    static BinaryRangePage of(RangePage page, boolean follows, int maxParallel) {
-        return new BinaryRangePage(RangePageJson.progress(page, follows, maxParallel), page.records());
+    static BinaryRangePage of(RangePage page, boolean follows, int maxParallel, boolean isCompacted) {
+        return new BinaryRangePage(RangePageJson.progress(page, follows, maxParallel, isCompacted), page.records());
     }
 
     Bytes encode() {

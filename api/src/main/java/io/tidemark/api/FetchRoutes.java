@@ -56,12 +56,7 @@ final class FetchRoutes {
     }
 
     Map<String, RouteHandler> byId() {
-        return Map.of("fetchRecords", this::fetchAndWarn);
-    }
-
-    private ApiReply fetchAndWarn(ApiRequest request) {
-        Optional<String> doubt = request.query().text("from").flatMap(TimestampParser::doubt);
-        return fetch(request).mapAll(reply -> reply.withWarning(doubt));
+        return Map.of("fetchRecords", this::fetch);
     }
 
     private ApiReply fetch(ApiRequest request) {
@@ -181,9 +176,13 @@ final class FetchRoutes {
     }
 
     private static FetchRequest fetchRequest(ApiRequest request, Duration wait, long limit) {
+        // Whoever asks for raw batches decodes them as a Kafka client does, and gets its default.
         IsolationLevel isolation = request.query()
                 .choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS)
-                .orElse(IsolationLevel.READ_UNCOMMITTED);
+                .orElse(
+                        request.answerType() == MediaType.OCTETS
+                                ? IsolationLevel.READ_UNCOMMITTED
+                                : IsolationLevel.READ_COMMITTED);
         long maxBytes =
                 request.query().number("max_bytes", 0, Integer.MAX_VALUE).orElse(DEFAULT_MAX_BYTES);
         return new FetchRequest(

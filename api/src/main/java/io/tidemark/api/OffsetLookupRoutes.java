@@ -72,8 +72,7 @@ final class OffsetLookupRoutes {
             return both(partition, isolation);
         }
         OffsetLookupResult listed = service.lookUp(partition, target, isolation, includeTimestamps);
-        return ApiReply.json(200, PartitionOffsetsJson.partitionOffset(partition, listed))
-                .withWarning(query.text("timestamp").flatMap(TimestampParser::doubt));
+        return ApiReply.json(200, PartitionOffsetsJson.partitionOffset(partition, listed));
     }
 
     /** Returns the earliest and the latest offset of a partition, in the JSON format of Confluent's REST v3. */

@@ -14,7 +14,6 @@ import io.tidemark.api.invocation.Change;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.json.QueueJson;
 import io.tidemark.api.json.SeekRequest;
-import io.tidemark.api.json.TimestampParser;
 import io.tidemark.group.GroupConfig;
 import io.tidemark.group.GroupConfigKey;
 import io.tidemark.group.GroupId;
@@ -131,8 +130,7 @@ final class QueueRoutes {
             request.changesNothing();
         }
         queues.createDeadLetterTopic(created.status());
-        return reply(created.isNew() ? 201 : 200, request, created.status())
-                .withWarning(TimestampParser.doubtInField(request.text(), "start"));
+        return reply(created.isNew() ? 201 : 200, request, created.status());
     }
 
     /** Returns the wanted configs that the group lacks. Whoever names the dead-letter topic must be able to write to it. */
@@ -164,7 +162,7 @@ final class QueueRoutes {
                         : queues.seek(name, seek.partition(), seek.offset()));
         QueueStatus status = HttpErrorConverter.valueOf(moved);
         functions.restart(name);
-        return reply(200, request, status).withWarning(TimestampParser.doubtInField(request.text(), "timestamp"));
+        return reply(200, request, status);
     }
 
     private ApiReply delete(ApiRequest request) {

@@ -28,18 +28,23 @@ import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.SplitPlan;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.ZoneNames;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -100,9 +105,36 @@ final class TimeRangeRoutes {
         return QueryParameters.ofFields(body.texts("partition", "filters"));
     }
 
+    /** A request that names no level reads committed records. But tokens never expire, and each goes on with its level. */
+    private static ApiReply atLevel(
+            ApiRequest request, QueryParameters parameters, Function<RangeSelection, ApiReply> answer) {
+        Optional<IsolationLevel> named = parameters.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS);
+        try {
+            return answer.apply(selection(request, parameters, named.orElse(IsolationLevel.READ_COMMITTED)));
+        } catch (HttpErrorException first) {
+            if (named.isPresent() || !refusesToken(first)) {
+                throw first;
+            }
+            try {
+                return answer.apply(selection(request, parameters, IsolationLevel.READ_UNCOMMITTED));
+            } catch (HttpErrorException second) {
+                throw refusesToken(second) ? first : second;
+            }
+        }
+    }
+
+    private static boolean refusesToken(HttpErrorException refusal) {
+        return ErrorName.PAGE_TOKEN_REFUSED
+                .name()
+                .equals(refusal.problem().fields().get("error_name"));
+    }
+
     private ApiReply read(ApiRequest request, QueryParameters parameters) {
+        return atLevel(request, parameters, selection -> read(request, parameters, selection));
+    }
+
+    private ApiReply read(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
         boolean isStream = request.answerType() == MediaType.EVENTS;
-        RangeSelection selection = selection(request, parameters);
         RangeQuery.Order order = parameters.choice("order", ORDERS).orElse(RangeQuery.Order.TIME);
         boolean follows = parameters.text("follow").isPresent()
                 ? parameters.flag("follow")
@@ -149,15 +181,22 @@ final class TimeRangeRoutes {
                             queries.get(), next, limits.withPageBytes(Math.min(pageBytes, roomBytes)), searched));
                     invocation.add(InvocationMetric.RECORDS, found.records().size());
                     int maxParallel = offeredWidth(request, found.readBytes());
+                    boolean isCompacted = found.start().isPresent() && isCompacted(selection);
                     return new RangePoll.Answer(
                             found,
                             page -> isBinary
-                                    ? ApiReply.binary(BinaryRangePage.of(page, follows, maxParallel)
+                                    ? ApiReply.binary(BinaryRangePage.of(page, follows, maxParallel, isCompacted)
                                             .encode())
-                                    : ApiReply.json(200, json.page(page, follows, maxParallel)));
+                                    : ApiReply.json(200, json.page(page, follows, maxParallel, isCompacted)));
                 })
                 .next(token);
         return isServer ? reply : reply.awaitLast();
+    }
+
+    /** The read has just put the topic into the cache. */
+    private boolean isCompacted(RangeSelection selection) {
+        return tidemark.topics().find(selection.topic(), List.of()) instanceof ResultOrError.Success<Topic> topic
+                && topic.value().config().isCompacted();
     }
 
     private static Optional<SplitPlan.Limits> splitLimits(ApiRequest request, QueryParameters parameters) {
@@ -251,6 +290,10 @@ final class TimeRangeRoutes {
 
     private ApiReply histogram(ApiRequest request) {
         QueryParameters parameters = filled(request.query());
+        return atLevel(request, parameters, selection -> histogram(request, parameters, selection));
+    }
+
+    private ApiReply histogram(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
         long buckets = parameters.number("buckets", 1, Histogram.MAX_BUCKETS).orElse(DEFAULT_BUCKETS);
         Optional<ChronoUnit> unit = parameters.choice("by", UNITS);
         if (unit.isPresent() && parameters.text("buckets").isPresent()) {
@@ -259,8 +302,7 @@ final class TimeRangeRoutes {
         if (unit.isEmpty() && parameters.text("zone").isPresent()) {
             throw parameters.invalid("zone", "needs a unit, such as by=day");
         }
-        RangeQuery query =
-                query(parameters, selection(request, parameters), RangeQuery.Order.PARTITION, /* follows= */ false);
+        RangeQuery query = query(parameters, selection, RangeQuery.Order.PARTITION, /* follows= */ false);
         Optional<String> pageToken = parameters.text("page_token");
         Optional<SplitPlan.Limits> splits = splitLimits(request, parameters);
         if (splits.isPresent()) {
@@ -318,20 +360,13 @@ final class TimeRangeRoutes {
         }
     }
 
-    private static RangeSelection selection(ApiRequest request, QueryParameters parameters) {
-        Optional<Long> from = TimestampParser.unambiguous(parameters, "from");
-        Optional<Long> to = TimestampParser.unambiguous(parameters, "to");
+    private static RangeSelection selection(ApiRequest request, QueryParameters parameters, IsolationLevel level) {
+        Optional<Long> from = TimestampParser.optional(parameters, "from");
+        Optional<Long> to = TimestampParser.optional(parameters, "to");
         if (from.isPresent() && to.isPresent() && to.get() < from.get()) {
             throw HttpErrorException.badRequest("The range ends before it begins: from is "
                     + Instant.ofEpochMilli(from.get()) + ", and to is " + Instant.ofEpochMilli(to.get()) + ".");
         }
-        return new RangeSelection(
-                request.topic(),
-                Set.copyOf(parameters.numbers("partition")),
-                from,
-                to,
-                parameters
-                        .choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS)
-                        .orElse(IsolationLevel.READ_UNCOMMITTED));
+        return new RangeSelection(request.topic(), Set.copyOf(parameters.numbers("partition")), from, to, level);
     }
 }

@@ -120,7 +120,7 @@ public final class Main {
             parser.addSubcommand(command);
         }
         layOutHelp(parser);
-        // The word after an option is its value, whatever it looks like. Of a repeated option, the last value counts.
+        // The word after an option is its value, whatever it looks like. A repeated value is no error.
         return parser.registerConverter(
                         ZoneId.class, converter(ZoneNames::find, "a zone such as UTC, Europe/Berlin or +02:00"))
                 .registerConverter(
@@ -201,14 +201,17 @@ public final class Main {
                     parsed.commandSpec().commandLine(),
                     "an argument is not text in the encoding of your locale. Set LC_ALL=C.UTF-8");
         }
-        parsed.asCommandLineList().forEach(Main::warnOfDroppedValues);
+        refuseSecondValues(parsed.asCommandLineList());
         return new RunLast().execute(parsed);
     }
 
-    /** A script can override its own options, so a repeated one is no error. */
-    private static void warnOfDroppedValues(CommandLine command) {
+    /** picocli would keep only the last value of an option, or of a name in NAME=VALUE. */
+    private static void refuseSecondValues(List<CommandLine> commands) {
         Map<String, Set<String>> values = new LinkedHashMap<>();
-        for (ArgSpec argument : command.getParseResult().matchedArgs()) {
+        List<ArgSpec> arguments = commands.stream()
+                .flatMap(command -> command.getParseResult().matchedArgs().stream())
+                .toList();
+        for (ArgSpec argument : arguments) {
             for (String value : argument.originalStringValues()) {
                 if (argument.typeInfo().isMap() || !argument.isMultiValue()) {
                     String name = argument.typeInfo().isMap() ? value.split("=", 2)[0] : UsageErrors.nameOf(argument);
@@ -218,9 +221,8 @@ public final class Main {
         }
         values.forEach((name, given) -> {
             if (given.size() > 1) {
-                command.getErr()
-                        .println("tidemark: " + Terminal.safe(name)
-                                + " is given more than once. Only the last one counts.");
+                throw new ParameterException(
+                        commands.get(commands.size() - 1), name + " is given more than once, but takes only one value");
             }
         });
     }

@@ -174,15 +174,28 @@ final class HabitsIT {
         load orders DIR/a.jsonl --subject oder-value | 1 | Did you mean order-value?
         topics create t retention.ms=7x            | 1 | retention.ms=7x is neither a number of milliseconds nor a time such as 90s, 1h30m or 7d.
         topics create t retention.bytes=1G         | 1 | nor a size such as 500MB or 2GiB.
-        read orders --grep 1 --grep 2              | 0 | --grep is given more than once. Only the last one counts.
-        tail orders -n 1 --lines 2                 | 0 | --lines is given more than once. Only the last one counts.
-        topics create twice retention.ms=1d retention.ms=2d | 0 | retention.ms is given more than once. Only the last one counts.
         """)
     void slipIsNamed(String line, int status, String message) {
         CommandResult result = result(line.replace("DIR", directory.toString()));
 
         assertThat(result.err()).endsWith(message + "\n");
         assertThat(result.status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        read orders --grep 1 --grep 2                       | --grep
+        histogram orders --key a --key=b                    | --key
+        tail orders -n 1 --lines 2                          | --lines
+        write orders a -p 0 -p 1                            | --partition
+        topics --format table list --format jsonl           | --format
+        topics create twice retention.ms=1d retention.ms=2d | retention.ms
+        """)
+    void secondValueIsRefused(String line, String name) {
+        CommandResult result = result(line);
+
+        assertThat(result.err()).contains(name + " is given more than once");
+        assertThat(result.status()).isEqualTo(2);
     }
 
     @Test

@@ -108,7 +108,7 @@ final class ConsumerGroupHttpIT {
             String micros = "{\"topic_name\":\"orders\",\"timestamp\":1779292800000000}";
             assertThat(api.post("/consumer-groups/shop/offsets:reset", micros)
                             .json()
-                            .path("warning")
+                            .path("message")
                             .asText())
                     .contains("microseconds");
             assertThat(api.post("/consumer-groups/shop/offsets:reset", future.formatted(99))

@@ -37,11 +37,9 @@ final class RecordMatcher {
         return verdict == Verdict.YES && isTooLarge && !spellings.isEmpty() ? Verdict.UNKNOWN : verdict;
     }
 
-    /** Counts one more record. Only the first is tested again, for the example. */
+    /** Counts one more record. It is tested again, because it may be the better example. */
     Uncompared add(Uncompared before, StoredRecord record) {
-        return new Uncompared(
-                before.count() + 1,
-                before.count() == 0 ? query.filter().orElseThrow().uncomparedIn(record) : before.example());
+        return before.plus(new Uncompared(1, query.filter().orElseThrow().uncomparedIn(record)));
     }
 
     private boolean hasText(StoredRecord record) {

@@ -12,6 +12,9 @@ public record Uncompared(long count, Optional<Example> example) {
      * @param expected what the filter needs, such as "number"
      */
     public record Example(String field, String value, String expected) {
+        /** What a filter expects if the decimal mark would decide, and the reader has named none. */
+        public static final String DECIMAL_MARK = "decimal mark";
+
         static final int MAX_CHARS = 60;
 
         public Example {
@@ -20,13 +23,22 @@ public record Uncompared(long count, Optional<Example> example) {
             expected = cut(expected);
         }
 
+        public boolean needsDecimalMark() {
+            return expected.equals(DECIMAL_MARK);
+        }
+
         private static String cut(String text) {
             return text.length() <= MAX_CHARS ? text : text.substring(0, text.offsetByCodePoints(MAX_CHARS, -1)) + "…";
         }
     }
 
-    /** Returns the sum, with the first example. */
+    public boolean needsDecimalMark() {
+        return example.filter(Example::needsDecimalMark).isPresent();
+    }
+
+    /** Returns the sum, with the first example that needs a decimal mark, or else the first of all. */
     public Uncompared plus(Uncompared later) {
-        return new Uncompared(count + later.count, example.isPresent() ? example : later.example);
+        boolean isKept = needsDecimalMark() || (example.isPresent() && !later.needsDecimalMark());
+        return new Uncompared(count + later.count, isKept ? example : later.example);
     }
 }

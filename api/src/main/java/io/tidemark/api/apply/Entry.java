@@ -110,9 +110,6 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
                     + " would count as milliseconds, so all records would come. For that year, write " + start
                     + "-01.");
         }
-        TimestampParser.doubt(start).ifPresent(doubt -> {
-            throw refused(doubt);
-        });
         return start;
     }
 

@@ -7,7 +7,6 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.SeekRequest;
-import io.tidemark.api.json.TimestampParser;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
@@ -81,8 +80,7 @@ public final class SubscriptionRoutes {
         boolean exists = describe(request) instanceof ResultOrError.Success;
         HttpErrorConverter.valueOf(
                 subscriptions.put(wanted, access.maxPartitions(), SubscriptionJson.startsPaused(request.text())));
-        return reply(exists ? 200 : CREATED, request)
-                .withWarning(TimestampParser.doubtInField(request.text(), "start"));
+        return reply(exists ? 200 : CREATED, request);
     }
 
     private ApiReply delete(ApiRequest request) {
@@ -101,7 +99,7 @@ public final class SubscriptionRoutes {
                 : subscriptions.seekToOffset(
                         request.topic(), request.variable(NAME), seek.partition(), seek.offset(), seek.isForwardOnly());
         HttpErrorConverter.valueOf(moved);
-        return reply(200, request).withWarning(TimestampParser.doubtInField(request.text(), "timestamp"));
+        return reply(200, request);
     }
 
     private ApiReply pause(ApiRequest request) {

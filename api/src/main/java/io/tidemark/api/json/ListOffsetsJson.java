@@ -40,10 +40,7 @@ public final class ListOffsetsJson {
      * @param request the offset lookup to run, or an error if the topic is forbidden or its name is invalid
      */
     private record ParsedOffsetQuery(
-            String topicName,
-            int partition,
-            Optional<String> warning,
-            ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
+            String topicName, int partition, ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
 
     private ListOffsetsJson(IsolationLevel isolation, boolean includeTimestamps, List<ParsedOffsetQuery> entries) {
         this.isolation = isolation;
@@ -75,7 +72,6 @@ public final class ListOffsetsJson {
             entries.add(new ParsedOffsetQuery(
                     topicName,
                     partition,
-                    TimestampParser.doubt(Long.toString(timestamp)),
                     permissions
                             .check(AclOperation.DESCRIBE, ResourceType.TOPIC, topicName)
                             .then(TopicName::parse)
@@ -114,7 +110,6 @@ public final class ListOffsetsJson {
         for (ParsedOffsetQuery entry : entries) {
             ObjectNode listed =
                     data.addObject().put("topic_name", entry.topicName()).put("partition_id", entry.partition());
-            entry.warning().ifPresent(warning -> listed.put("warning", warning));
             ResultOrError<OffsetLookupResult> answer = entry.request().then(asked -> next.next());
             if (answer instanceof ResultOrError.Success<OffsetLookupResult> success) {
                 PartitionOffsetsJson.putOffset(listed, success.value());

@@ -52,17 +52,13 @@ public record NewRecordJson(
                 key.flatMap(NewPayload::bytes),
                 value.flatMap(NewPayload::bytes),
                 headers(fields));
-        List<String> warnings = new ArrayList<>();
-        fields.value("timestamp")
-                .map(JsonNode::asText)
-                .flatMap(TimestampParser::doubt)
-                .ifPresent(warnings::add);
-        headerDoubt(fields.list("headers", MAX_HEADERS)).ifPresent(warnings::add);
+        List<String> warnings =
+                headerDoubt(fields.list("headers", MAX_HEADERS)).stream().toList();
         return new NewRecordJson(
                 new ProduceRecordsRequest.RecordWithPartition(partition, record), key, value, warnings);
     }
 
-    /** Returns a warning for the first header whose value is valid base64 only by chance, such as "web". */
+    /** Returns a warning for the first header whose value is valid base64 only by chance, such as "shop". */
     private static Optional<String> headerDoubt(List<JsonNode> headers) {
         return IntStream.range(0, headers.size())
                 .filter(i -> !headers.get(i).hasNonNull("text")
@@ -73,7 +69,7 @@ public record NewRecordJson(
     }
 
     private static boolean isText(String base64) {
-        return (base64.length() % 4 != 0 || WORD.matcher(base64).matches())
+        return WORD.matcher(base64).matches()
                 && !RecordDataFormat.base64(base64)
                         .map(RecordDataFormat::isReadable)
                         .orElse(false);
@@ -114,8 +110,10 @@ public record NewRecordJson(
         Optional<Bytes> text = header.text("text").map(Bytes::utf8);
         Optional<Bytes> value = header.text("value")
                 .map(base64 -> RecordDataFormat.base64(base64)
+                        // Java's decoder does not ask for the padding, and so it would take most words.
+                        .filter(any -> base64.length() % 4 == 0)
                         .orElseThrow(() -> HttpErrorException.badRequest(
-                                where + ": value is not valid base64. Give text in the field text.")));
+                                where + ": value is not valid base64 with its padding. Give text in the field text.")));
         if (text.isPresent() && value.isPresent() && !text.equals(value)) {
             throw header.invalid("text", "differs from value, which is base64: give only one of them");
         }

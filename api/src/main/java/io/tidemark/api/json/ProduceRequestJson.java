@@ -110,8 +110,7 @@ public record ProduceRequestJson(
     /** Takes the whole body as the value of one record. Its key and its timestamp are in the query. */
     public static ProduceRequestJson ofValue(ApiRequest request, long nowMs) {
         NewRecord record = new NewRecord(
-                // The sender would not read a warning, so a doubtful time is refused.
-                TimestampParser.unambiguous(request.query(), "timestamp").orElse(nowMs),
+                TimestampParser.optional(request.query(), "timestamp").orElse(nowMs),
                 request.query().formText("key").map(Bytes::utf8),
                 Optional.of(request.body()),
                 List.of());

@@ -59,12 +59,12 @@ public final class RangePageJson {
     }
 
     /** @param advisesPause whether the page has the field {@code retry_after_ms} */
-    public Bytes page(RangePage page, boolean advisesPause, int maxParallel) {
+    public Bytes page(RangePage page, boolean advisesPause, int maxParallel, boolean isCompacted) {
         return Bytes.wrap(StrictJsonMapper.write(json -> {
             json.writeStartObject();
             json.writeStringField("kind", "KafkaRecordPage");
             writeProgress(json, page, advisesPause);
-            writeStart(json, page);
+            writeStart(json, page, isCompacted);
             writeOffer(json, page, maxParallel);
             json.writeArrayFieldStart("data");
             for (RangeRecord found : page.records()) {
@@ -96,11 +96,11 @@ public final class RangePageJson {
     }
 
     /** Returns an object with the fields of a page that say how far the read is. */
-    public static Bytes progress(RangePage page, boolean advisesPause, int maxParallel) {
+    public static Bytes progress(RangePage page, boolean advisesPause, int maxParallel, boolean isCompacted) {
         return Bytes.wrap(StrictJsonMapper.write(json -> {
             json.writeStartObject();
             writeProgress(json, page, advisesPause);
-            writeStart(json, page);
+            writeStart(json, page, isCompacted);
             writeOffer(json, page, maxParallel);
             json.writeEndObject();
         }));
@@ -155,7 +155,10 @@ public final class RangePageJson {
                 .ifPresent(example -> json.putObject("example")
                         .put("field", example.field())
                         .put("value", example.value())
-                        .put("expected", example.expected()));
+                        .put("expected", example.needsDecimalMark() ? "number" : example.expected()));
+        if (records.needsDecimalMark()) {
+            json.put("needs_decimal_mark", true);
+        }
         return json;
     }
 
@@ -168,12 +171,15 @@ public final class RangePageJson {
         return json;
     }
 
-    private static void writeStart(JsonGenerator json, RangePage page) throws IOException {
+    private static void writeStart(JsonGenerator json, RangePage page, boolean isCompacted) throws IOException {
         if (page.start().isEmpty()) {
             return;
         }
         RangePage.Start start = page.start().get();
         json.writeStringField("topic_id", start.topicId().toString());
+        if (isCompacted) {
+            json.writeBooleanField("compacted", true);
+        }
         json.writeArrayFieldStart("end_offsets");
         for (Map.Entry<Integer, Long> end : new TreeMap<>(start.endOffsets()).entrySet()) {
             json.writeStartObject();

@@ -3,7 +3,6 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.NumberParser;
 import io.tidemark.api.http.QueryParameters;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.layout.Subscription.Settings;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -49,7 +48,7 @@ public final class TimestampParser {
     /**
      * Checks that the timestamp is in epoch milliseconds, and returns it.
      *
-     * @throws HttpErrorException 400 if the timestamp seems to be in epoch seconds
+     * @throws HttpErrorException 400 if the timestamp seems to be in another unit, or to be the digits of a date
      */
     public static long requireMillis(long timestamp) {
         if (timestamp >= FIRST_SECONDS && timestamp < END_OF_SECONDS) {
@@ -57,6 +56,9 @@ public final class TimestampParser {
                     "The time " + timestamp + " looks like seconds: give milliseconds, such as " + timestamp
                             + "000. If you really mean a time before 1974, write it in RFC 3339 format.");
         }
+        doubt(Long.toString(timestamp)).ifPresent(doubt -> {
+            throw HttpErrorException.badRequest(doubt);
+        });
         return timestamp;
     }
 
@@ -72,12 +74,9 @@ public final class TimestampParser {
     /**
      * Returns the time in an optional parameter, in epoch milliseconds.
      *
-     * @throws HttpErrorException 400 if it is not valid, or if there is a {@link #doubt}
+     * @throws HttpErrorException 400 if it is not valid
      */
-    public static Optional<Long> unambiguous(QueryParameters query, String name) {
-        query.text(name).flatMap(TimestampParser::doubt).ifPresent(doubt -> {
-            throw HttpErrorException.badRequest(doubt);
-        });
+    public static Optional<Long> optional(QueryParameters query, String name) {
         return query.text(name).map(text -> required(query, name));
     }
 
@@ -93,13 +92,8 @@ public final class TimestampParser {
         });
     }
 
-    /** Returns the {@link #doubt} about a time in a field of a JSON body. */
-    public static Optional<String> doubtInField(String body, String name) {
-        return doubt(StrictJsonMapper.read(body).path(name).asText());
-    }
-
     /** Returns a message if the text is a number that the client has probably not meant as epoch milliseconds. */
-    public static Optional<String> doubt(String text) {
+    private static Optional<String> doubt(String text) {
         Matcher date = DIGITS_OF_DATE.matcher(text);
         if (date.matches()) {
             String day = date.group(1) + "-" + date.group(2) + "-" + date.group(3);
@@ -120,7 +114,7 @@ public final class TimestampParser {
     /**
      * Returns the timestamp in epoch milliseconds, rounded down; absent if the text is not a valid timestamp.
      *
-     * @throws HttpErrorException 400 if the number seems to be in epoch seconds
+     * @throws HttpErrorException as {@link #requireMillis} does
      */
     public static Optional<Long> parse(String text) {
         try {

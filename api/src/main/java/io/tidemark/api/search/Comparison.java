@@ -29,6 +29,7 @@ public final class Comparison {
 
     private static final Pattern LEADING_ZERO = Pattern.compile("0\\d");
     private static final Pattern TEXT_WITH_EXPONENT = Pattern.compile("\"[-+.,\\d]++[eE]");
+    private static final Pattern ZERO_WITH_EXPONENT = Pattern.compile("\"0[eE]\\d");
     private static final Pattern DURATION = Pattern.compile("-?\\d++(?:\\.\\d++)?+s");
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?");
     private static final Pattern YEAR = Pattern.compile("\\d{4}");
@@ -80,6 +81,14 @@ public final class Comparison {
         return all;
     }
 
+    /** A condition adds a pair for the text "null" to that for null. */
+    static boolean areAboutNull(List<Comparison> pairs, String operator) {
+        return pairs.get(0).operand.isNull()
+                && pairs.stream()
+                        .allMatch(pair -> pair.operator.equals(operator)
+                                && pair.operand.asText().equals("null"));
+    }
+
     /** Returns whether a text is a date, a timestamp, a time of day, or a duration such as 1.5s. */
     public static boolean isTime(String text) {
         return time(text).isPresent();
@@ -108,8 +117,13 @@ public final class Comparison {
         boolean isRead = false;
         for (String spelling : spellings) {
             DecimalMark own = spelling.startsWith("\"") ? mark : DecimalMark.UNNAMED;
+            // The airport 0E8 is no number, and neither is 1e3 if a schema calls it a text.
+            boolean isCode = operand.isNumber()
+                    && (isText ? TEXT_WITH_EXPONENT : ZERO_WITH_EXPONENT)
+                            .matcher(spelling)
+                            .lookingAt();
             Optional<Integer> order =
-                    bound.isEmpty() ? Optional.empty() : order(bound, quantity(unquoted(spelling), own));
+                    bound.isEmpty() || isCode ? Optional.empty() : order(bound, quantity(unquoted(spelling), own));
             if (isOrdering ? allows(order) : isEqual(spelling, isText, order)) {
                 return FilterResult.of(!operator.equals("!="));
             }
@@ -137,11 +151,8 @@ public final class Comparison {
         return order.isPresent() && operator.contains(order.get() < 0 ? "<" : order.get() > 0 ? ">" : "=");
     }
 
-    /** A code is not equal to its number: neither the postal code 01234, nor the airport 0E8, nor what a schema calls a text. */
+    /** A code is not equal to its number: neither the postal code 01234, nor what a schema calls a text. */
     private boolean isEqual(String spelling, boolean isText, Optional<Integer> order) {
-        if (operand.isNumber() && TEXT_WITH_EXPONENT.matcher(spelling).lookingAt()) {
-            return false;
-        }
         String text = unquoted(spelling);
         if (text.equals(operand.asText()) && order.orElse(0) == 0) {
             return spelling.startsWith("\"") || !operand.isTextual();
@@ -159,7 +170,7 @@ public final class Comparison {
                 : Optional.empty();
     }
 
-    private static String unquoted(String spelling) {
+    static String unquoted(String spelling) {
         return spelling.startsWith("\"") ? spelling.substring(1, spelling.length() - 1) : spelling;
     }
 

@@ -23,6 +23,13 @@ public enum DecimalMark {
                 "[-+]?+(?:" + whole + "(?:[" + mark + "]\\d*+)?+|[" + mark + "]\\d++)(?:[eE][-+]?+\\d{1,9}+)?+");
     }
 
+    /** Returns whether a text is a number only with a named mark. */
+    static boolean isNeededFor(String text) {
+        return !UNNAMED.number.matcher(text).matches()
+                && (POINT.number.matcher(text).matches()
+                        || COMMA.number.matcher(text).matches());
+    }
+
     Optional<BigDecimal> read(String text) {
         return number.matcher(text).matches()
                 ? Optional.of(new BigDecimal(text.replace(separator, "").replace(mark, '.')))

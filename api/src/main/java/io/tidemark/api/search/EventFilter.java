@@ -423,9 +423,7 @@ public final class EventFilter implements RecordFilter {
         if (searches.isEmpty()) {
             json.skipChildren();
         } else if (json.currentToken() == JsonToken.START_ARRAY) {
-            while (json.nextToken() != JsonToken.END_ARRAY) {
-                scan(input, type.element(), searches, found);
-            }
+            scanArray(input, type, searches, found);
         } else if (json.currentToken() == JsonToken.START_OBJECT) {
             int start = (int) json.currentTokenLocation().getCharOffset();
             scanObject(input, type, searches, found);
@@ -433,7 +431,7 @@ public final class EventFilter implements RecordFilter {
                 int end = (int) json.currentTokenLocation().getCharOffset() + 1;
                 scanMeaningOf(input.text().substring(start, end), type, searches, found);
             } else if (compiled.compares()) {
-                countObject(input, start, searches, found);
+                compareObject(input, start, searches, found);
             }
         } else {
             spend(STEPS_PER_COMPARISON / 10L * searches.size());
@@ -448,12 +446,35 @@ public final class EventFilter implements RecordFilter {
         }
     }
 
-    /** An object is neither a number nor a time. */
-    private void countObject(Input input, int start, List<Search> searches, Findings found) {
+    /** Any element can meet a condition. But the array itself is not null, even if it is empty or has a null. */
+    private void scanArray(Input input, ValueType type, List<Search> searches, Findings found) throws IOException {
+        List<Search> onNull = new ArrayList<>(searches);
+        for (Search search : searches) {
+            if (compiled.compares() && search.rest().isEmpty() && search.condition() instanceof Leaf leaf) {
+                spend(stepsToCompare(leaf, 0));
+                if (leaf.comparesWithNull("!=")) {
+                    found.add(leaf, true);
+                } else if (leaf.comparesWithNull("=")) {
+                    onNull.remove(search);
+                }
+            }
+        }
+        while (input.json().nextToken() != JsonToken.END_ARRAY) {
+            scan(input, type.element(), input.json().hasToken(JsonToken.VALUE_NULL) ? onNull : searches, found);
+        }
+    }
+
+    /** An object is neither a number nor a time, and differs from each value, also from null. */
+    private void compareObject(Input input, int start, List<Search> searches, Findings found) {
         int end = (int) input.json().currentTokenLocation().getCharOffset() + 1;
         for (Search search : searches) {
-            if (search.rest().isEmpty() && search.condition() instanceof Leaf leaf && end - start > "{}".length()) {
-                found.addIfUncompared(leaf, leaf.compare(quoted("{…}"), ValueType.ANY, mark));
+            if (search.rest().isEmpty() && search.condition() instanceof Leaf leaf) {
+                FilterResult result = leaf.compare(quoted("{…}"), ValueType.ANY, mark);
+                if (result.isYes()) {
+                    found.add(leaf, result);
+                } else if (end - start > "{}".length()) {
+                    found.addIfUncompared(leaf, result);
+                }
             }
         }
     }

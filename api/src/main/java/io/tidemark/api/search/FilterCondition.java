@@ -3,6 +3,7 @@ package io.tidemark.api.search;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.ErrorTextShortener;
+import io.tidemark.range.Uncompared.Example;
 import io.tidemark.schemas.record.ValueType;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -115,6 +116,15 @@ sealed interface FilterCondition {
 
         /** Tests a value against the operators {@code compare}, which {@link #matches} leaves out. */
         FilterResult compare(String value, ValueType type, DecimalMark mark) {
+            if (mark == DecimalMark.UNNAMED
+                    && value.indexOf(',') > 0
+                    && DecimalMark.isNeededFor(Comparison.unquoted(value))) {
+                FilterResult point = compare(value, type, DecimalMark.POINT);
+                FilterResult comma = compare(value, type, DecimalMark.COMMA);
+                return point.isYes() == comma.isYes()
+                        ? point.and(comma)
+                        : FilterResult.of(new Example(name, Comparison.unquoted(value), Example.DECIMAL_MARK));
+            }
             List<String> spellings = type.spellings(value);
             FilterResult any = FilterResult.NO;
             for (List<Comparison> pairs : comparisons) {
@@ -125,6 +135,11 @@ sealed interface FilterCondition {
                 any = any.or(all);
             }
             return any;
+        }
+
+        /** Returns whether the list has a comparison with nothing but null. */
+        boolean comparesWithNull(String operator) {
+            return comparisons.stream().anyMatch(pairs -> Comparison.areAboutNull(pairs, operator));
         }
 
         private boolean matches(Machine entries, String value) {

@@ -30,12 +30,17 @@ public record FilterResult(Verdict verdict, Optional<Example> uncompared) {
         return verdict == Verdict.NO;
     }
 
+    /** A decimal mark cannot decide while another value that is needed stays unread. */
     FilterResult and(FilterResult other) {
-        return isYes() || other.isNo() ? other : this;
+        return isYes() || other.isNo() || (needsDecimalMark() && !other.isYes()) ? other : this;
     }
 
     FilterResult or(FilterResult other) {
-        return isNo() || other.isYes() ? other : this;
+        return isNo() || other.isYes() || (other.needsDecimalMark() && !isYes()) ? other : this;
+    }
+
+    private boolean needsDecimalMark() {
+        return uncompared.isPresent() && uncompared.get().needsDecimalMark();
     }
 
     /** Puts the name of an object before that of the example's field. */

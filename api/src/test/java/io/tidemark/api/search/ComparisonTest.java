@@ -27,6 +27,23 @@ class ComparisonTest {
         '1,200.00'     | '=',1200         | YES        | YES        | UNCOMPARED
         '-1,200,000.5' | '<',-1200000     | YES        | YES        | UNCOMPARED
         '1,200'        | '>',750          | UNCOMPARED | YES        | NO
+        '1,200'        | '!=',1200        | UNCOMPARED | NO         | YES
+        '1,200'        | '>',1            | YES        | YES        | YES
+        '1,200'        | '>',5,'<',1000   | NO         | NO         | NO
+        '1e3'          | '=',1000         | YES        | YES        | YES
+        '1e3'          | '>=',1000        | YES        | YES        | YES
+        '1e3'          | '!=',1000        | NO         | NO         | NO
+        '0E8'          | '=',0            | UNCOMPARED | UNCOMPARED | UNCOMPARED
+        '0E8'          | '>=',0           | UNCOMPARED | UNCOMPARED | UNCOMPARED
+        '0E-8'         | '=',0            | YES        | YES        | YES
+        {'b':1}        | '!=',null        | YES        | YES        | YES
+        {}             | '!=',null        | YES        | YES        | YES
+        {'b':1}        | '!=',5           | YES        | YES        | YES
+        {'b':null}     | '=',null         | NO         | NO         | NO
+        []             | '!=',null        | YES        | YES        | YES
+        [null]         | '!=',null        | YES        | YES        | YES
+        [null]         | '=',null         | NO         | NO         | NO
+        []             | '!=',5           | NO         | NO         | NO
         '1.200'        | '>',750          | NO         | NO         | YES
         '1.234'        | '=',1.234        | YES        | YES        | NO
         '800,50'       | '=',800.5        | UNCOMPARED | UNCOMPARED | YES
@@ -73,6 +90,18 @@ class ComparisonTest {
                         .map(Uncompared.Example::field)
                         .orElse(result.verdict().name()))
                 .isEqualTo(verdictOrField);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {'a':[#]}                     | {'a':['x','1,200']}     | 1,200
+        {'$or':[{'a':[#]},{'b':[#]}]} | {'a':'x','b':'800,50'}  | 800,50
+        {'a':[#],'b':[#]}             | {'a':'1,200','b':'x'}   | x
+        """)
+    void exampleIsAnAmountOnlyIfItsMarkDecidesAboutTheRecord(String pattern, String value, String example) {
+        FilterResult result = test(pattern.replace("#", "{'compare':['>',5]}"), value, DecimalMark.UNNAMED);
+
+        assertThat(result.uncompared().map(Uncompared.Example::value)).contains(example);
     }
 
     @Test

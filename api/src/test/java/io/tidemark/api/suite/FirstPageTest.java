@@ -131,7 +131,11 @@ abstract class FirstPageTest {
             assertThat(api.get(committed + "&split_bytes=1").json().path("held_back"))
                     .isEqualTo(api.get(committed).json().path("held_back"));
         }
-        assertThat(api.get(TOPICS + "/orders/" + query).json().has("held_back")).isFalse();
+        assertThat(api.get(TOPICS + "/orders/" + query).json().has("held_back")).isTrue();
+        assertThat(api.get(committed.replace("read_committed", "read_uncommitted"))
+                        .json()
+                        .has("held_back"))
+                .isFalse();
         writer.commit(1, TransactionWritingProcess.transaction(7, 0));
         assertThat(api.get(committed).json().has("held_back")).isFalse();
     }
@@ -167,9 +171,59 @@ abstract class FirstPageTest {
     void committedReadEndsBeforeAnOpenTransaction() {
         new TransactionWritingProcess(env).write(0, TransactionWritingProcess.transaction(7, 0), 0);
 
-        assertThat(ends(api.get(RECORDS + "?isolation_level=read_committed").json()))
-                .contains("0:3");
-        assertThat(ends(api.get(RECORDS).json())).contains("0:4");
+        assertThat(ends(api.get(RECORDS).json())).contains("0:3");
+        assertThat(ends(api.get(RECORDS + "?isolation_level=read_uncommitted").json()))
+                .contains("0:4");
+    }
+
+    @Test
+    void onlyRawBatchesAndLookupsSeeUncommittedRecordsByDefault() {
+        TransactionWritingProcess writer = new TransactionWritingProcess(env);
+        writer.write(2, TransactionWritingProcess.transaction(7, 0), 0);
+        writer.abort(2, TransactionWritingProcess.transaction(7, 0));
+        writer.write(2, TransactionWritingProcess.transaction(8, 0), 0);
+        String partition = TOPICS + "/orders/partitions/2";
+        Map<String, String> binary = Map.of("content-type", "application/json", "accept", "application/octet-stream");
+
+        for (String read : List.of(RECORDS + "?partition=2", partition + "/records?offset=0")) {
+            assertThat(api.get(read).json().required("data")).isEmpty();
+            assertThat(api.get(read + "&isolation_level=read_uncommitted")
+                            .json()
+                            .path("data"))
+                    .hasSize(2);
+        }
+        assertThat(api.get(TOPICS + "/orders/histogram?partition=2&from=0&to=2100-01-01&buckets=1")
+                        .json()
+                        .requiredAt("/data/0/at_most")
+                        .asInt())
+                .isZero();
+        assertThat(BinaryRangePage.decode(api.send("POST", RECORDS + ":read", binary, "{\"partition\":[2]}")
+                                .body())
+                        .orElseThrow()
+                        .records())
+                .isEmpty();
+        assertThat(api.send("GET", partition + "/records?offset=2", Map.of("accept", "application/octet-stream"), "")
+                        .body()
+                        .size())
+                .isPositive();
+        assertThat(api.get(partition + "/offset?offset_type=latest")
+                        .json()
+                        .path("offset")
+                        .asInt())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void tokenGoesOnWithItsLevelUnlessTheRequestNamesAnother() {
+        new TransactionWritingProcess(env).write(0, TransactionWritingProcess.transaction(7, 0), 0);
+        String first = RECORDS + "?partition=0&limit=1&isolation_level=read_uncommitted";
+        String next = RECORDS + "?partition=0&page_token="
+                + api.get(first).json().path("next_page_token").asText();
+
+        assertThat(api.get(next).json().path("data")).hasSize(3);
+        for (String other : List.of("&isolation_level=read_committed", "&from=1")) {
+            assertThat(api.get(next + other).json().path("error_name").asText()).isEqualTo("PAGE_TOKEN_REFUSED");
+        }
     }
 
     @ParameterizedTest

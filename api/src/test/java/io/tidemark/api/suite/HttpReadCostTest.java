@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway.Init") // each test starts with its own log
 abstract class HttpReadCostTest {
     private static final String TOPIC = TOPICS + "/timed";
-    private static final String FETCH = TOPIC + "/partitions/0/records?";
+    private static final String FETCH = TOPIC + "/partitions/0/records?isolation_level=read_uncommitted&";
 
     @AutoClose
     private InMemoryApiClient api;
@@ -84,7 +84,8 @@ abstract class HttpReadCostTest {
         assertThat(units(FETCH + "from=" + time(100), 100, 1)).isEqualTo(4);
         assertThat(units(FETCH + "offset=200", 200, 10)).isLessThanOrEqualTo(8);
         assertThat(units(FETCH + "from=" + time(300), 300, 10)).isLessThanOrEqualTo(9);
-        assertThat(units(TOPIC + "/records?from=" + time(400), 400, 10)).isLessThanOrEqualTo(12);
+        assertThat(units(TOPIC + "/records?isolation_level=read_uncommitted&from=" + time(400), 400, 10))
+                .isLessThanOrEqualTo(12);
     }
 
     @Test

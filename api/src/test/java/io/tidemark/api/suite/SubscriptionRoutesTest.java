@@ -50,12 +50,13 @@ abstract class SubscriptionRoutesTest {
     }
 
     @Test
-    void doubtfulTimeForStartOrSeekGetsAWarning() {
-        assertThat(put(",\"start\":\"20260520\"").json().path("warning").asText())
+    void doubtfulTimeForStartOrSeekIsRefused() {
+        assertThat(put(",\"start\":\"20260520\"").json().path("message").asText())
                 .contains("looks like a date");
+        assertThat(put("").status()).isEqualTo(201);
         assertThat(api.post(SUBSCRIPTION + ":seek", "{\"timestamp\":\"1779292800000000\"}")
                         .json()
-                        .path("warning")
+                        .path("message")
                         .asText())
                 .contains("looks like microseconds");
     }

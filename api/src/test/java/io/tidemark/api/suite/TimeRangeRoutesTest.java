@@ -182,7 +182,8 @@ abstract class TimeRangeRoutesTest {
         produce("{\"partition_id\":2,\"timestamp\":70,\"transactional_id\":\"pay\",\"base_sequence\":0," + ids + "}");
         api.post(cluster + "/transactions/pay:end", "{\"committed\":false," + ids + "}");
 
-        assertThat(read("{\"from\":60}").path("data"))
+        assertThat(read("{\"from\":60,\"isolation_level\":\"read_uncommitted\"}")
+                        .path("data"))
                 .extracting(record -> record.has("aborted"))
                 .containsExactly(false, true);
         assertThat(timestamps(read("{\"from\":60,\"isolation_level\":\"read_committed\"}")))

@@ -79,75 +79,52 @@ abstract class TypedInputTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1779292800000000, -1, looks like microseconds",
-        "1779292800000000000, -1, looks like nanoseconds",
-        "20260520, 0, Write a date as 2026-05-20",
+        "1779292800000000, looks like microseconds",
+        "1779292800000000000, looks like nanoseconds",
+        "20260520, Write a date as 2026-05-20",
     })
-    void doubtfulTimeCountsAsMillisecondsAndGetsAWarning(long time, long offset, String warning) {
-        api.post(RECORDS, "{}");
-        JsonNode fetched = api.get(PARTITION + "/records?from=" + time).json();
-        JsonNode found = api.get(PARTITION + "/offset?offset_type=timestamp&timestamp=" + time)
-                .json();
-        JsonNode listed = api.post(
+    void numberThatIsProbablyNoMillisecondsIsRefused(long time, String message) {
+        List<InMemoryApiClient.HttpAnswer> answers = List.of(
+                api.post(RECORDS, "{\"timestamp\":" + time + "}"),
+                api.get(PARTITION + "/records?from=" + time),
+                api.get(PARTITION + "/offset?offset_type=timestamp&timestamp=" + time),
+                api.post(
                         "/v3/clusters/test/offsets:list",
-                        "{\"partitions\":[{\"topic_name\":\"orders\",\"partition_id\":0,\"timestamp\":" + time + "}]}")
-                .json()
-                .at("/data/0");
+                        "{\"partitions\":[{\"topic_name\":\"orders\",\"partition_id\":0,\"timestamp\":" + time
+                                + "}]}"));
 
-        assertThat(fetched.path("data")).hasSize(offset < 0 ? 0 : 1);
-        assertThat(List.of(found, listed))
-                .allMatch(answer -> answer.path("offset").longValue() == offset);
-        assertThat(List.of(fetched, found, listed))
-                .allSatisfy(answer -> assertThat(warning(answer)).contains(warning));
+        assertThat(answers).allSatisfy(answer -> {
+            assertThat(answer.json().path("error_code").asText()).startsWith("400");
+            assertThat(answer.json().path("message").asText()).contains(message);
+        });
+        assertThat(api.get(RECORDS).json().required("data")).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"0", "1779292800000", "253402300799000", "9007199254740991", "9223372036854775807"})
-    void millisecondsAndUsualNumbersForNoLimitGetNoWarning(long time) {
-        assertThat(warning(api.get(PARTITION + "/records?from=" + time).json())).isEmpty();
+    void millisecondsAndUsualNumbersForNoLimitAreTaken(long time) {
+        assertThat(api.get(PARTITION + "/records?from=" + time).status()).isEqualTo(200);
         assertThat(api.get(RECORDS + "?to=" + time).status()).isEqualTo(200);
     }
 
-    @Test
-    void recordThatIsRefusedForItsMicrosecondsNamesTheUnit() {
-        String time = "\"timestamp\":1779292800000000";
-        JsonNode report = api.post(RECORDS, "{" + time + "}").json();
-        JsonNode failure = api.post(RECORDS + ":batch", "{\"entries\":[{\"id\":\"a\"," + time + "}]}")
-                .json()
-                .at("/failures/0");
-
-        assertThat(List.of(report, failure)).allSatisfy(answer -> {
-            assertThat(answer.path("kafka_error").asText()).isEqualTo("INVALID_TIMESTAMP");
-            assertThat(warning(answer)).contains("looks like microseconds");
-        });
-    }
-
-    @Test
-    void recordWithADateAsItsNumberIsStoredWithBothWarnings() {
-        JsonNode report = api.post(RECORDS, "{\"timestamp\":20260520}").json();
-
-        assertThat(report.path("timestamp").longValue()).isEqualTo(20260520);
-        assertThat(warning(report)).contains("looks like a date", TOO_OLD);
-    }
-
     @ParameterizedTest
-    @CsvSource({
-        "web, true",
-        "test, true",
-        "PROD, true",
-        "userId, true",
-        "d2Vi, false",
-        "d2ViIQ, false",
-        "AQ==, false",
-        "q83vEjRW, false",
-        "'', false"
-    })
+    @CsvSource({"test, true", "PROD, true", "d2Vi, false", "AQ==, false", "q83vEjRW, false", "'', false"})
     void headerValueThatLooksLikeTextGetsAWarning(String value, boolean warns) {
         JsonNode report = api.post(RECORDS, "{\"headers\":[{\"name\":\"h\",\"value\":\"" + value + "\"}]}")
                 .json();
 
         assertThat(report.path("error_code").intValue()).isEqualTo(200);
         assertThat(warning(report).contains("headers[0] looks like text")).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"web", "userId", "d2ViIQ", "a"})
+    void headerValueThatIsNoWholeBase64IsRefused(String value) {
+        JsonNode report = api.post(RECORDS, "{\"headers\":[{\"name\":\"h\",\"value\":\"" + value + "\"}]}")
+                .json();
+
+        assertThat(report.path("error_code").asText()).startsWith("400");
+        assertThat(report.path("message").asText()).contains("headers[0]", "field text");
     }
 
     @Test

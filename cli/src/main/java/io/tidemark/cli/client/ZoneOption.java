@@ -2,7 +2,6 @@ package io.tidemark.cli.client;
 
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.TypedTimes;
-import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -17,7 +16,8 @@ import picocli.CommandLine.Spec;
 /** The zone in which a command reads and shows times. A command includes it as a mixin. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ZoneOption {
-    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+    /** The values of TZ that mean one offset for the whole year, such as UTC0 and JST-9. */
+    private static final String FIXED_OFFSET = ":?(GMT|([A-Za-z]{3,}|<[-+\\w]+>)[-+]?\\d{1,2}(:\\d\\d){0,2})?";
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
@@ -31,29 +31,20 @@ public final class ZoneOption {
 
     private final Instant now = Instant.now();
 
-    /** Call this only if the command needs the zone, because it can warn. */
+    /** Call this only if the command needs the zone, because it can fail. */
     public ZoneId zone() {
         if (zone.isEmpty()) {
-            warnIfMachineZoneIsMisread(spec.commandLine().getErr());
+            requireMachineZone();
         }
         return zone.orElseGet(ZoneId::systemDefault);
     }
 
-    /**
-     * Warns once in a process. For a TZ such as CET-1CEST,M3.5.0,M10.5.0/3, Java takes one offset for the whole year. For an
-     * unknown name, it takes GMT.
-     */
-    public static void warnIfMachineZoneIsMisread(PrintWriter err) {
+    /** For a TZ that is no name which it knows, such as CET-1CEST,M3.5.0,M10.5.0/3, Java takes one offset from GMT. */
+    public static void requireMachineZone() {
         String variable = System.getenv().getOrDefault("TZ", "");
-        boolean isUnknown = variable.matches(":?(?!GMT$)[A-Za-z][A-Za-z_/-]*")
-                && ZoneId.systemDefault().getId().equals("GMT");
-        if ((isUnknown || variable.contains(",")) && !HAS_WARNED.getAndSet(true)) {
-            err.println("tidemark: "
-                    + (isUnknown
-                            ? "TZ is " + variable + ", which Java does not know"
-                            : "Java cannot read the rules for summer time in TZ")
-                    + ", so this command uses " + ZoneId.systemDefault()
-                    + " for the whole year. Name your zone, as in --zone Europe/Berlin.");
+        if (ZoneId.systemDefault().getId().startsWith("GMT") && !variable.matches(FIXED_OFFSET)) {
+            throw new CommandFailure("TZ is " + variable + ", which is not the name of a zone that Java knows."
+                    + " Set it to a name, or add an option such as --zone Europe/Berlin.");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.cli.load;
 
 import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.Decision;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFile;
@@ -143,6 +144,9 @@ record FirstPass(
     /** A log keeps the records that an earlier release has made of its JSON objects. Others would be written again. */
     private CheckedFile check(SourceFile file, long size, boolean isLineEnd) {
         CheckedFile checked = checkDated(file, size, isLineEnd);
+        if (checked.content().usesMachineZone()) {
+            ZoneOption.requireMachineZone();
+        }
         List<InputOptions> readings = checked.content().isLogWithObjects() ? options.asEarlierReleases() : List.of();
         // With --again, the user wants what the new options give.
         for (InputOptions earlier : readings.stream().limit(again ? 1 : 2).toList()) {

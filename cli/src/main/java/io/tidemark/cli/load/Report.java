@@ -3,7 +3,6 @@ package io.tidemark.cli.load;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
-import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFile;
@@ -50,9 +49,6 @@ record Report(PrintWriter out, PrintWriter err) {
                 + Instant.ofEpochMilli(summary.maxTimestampMs()));
         print("  " + String.join("; ", summary.notes()));
         badRows.forEach(line -> print("  " + line));
-        if (file.content().usesMachineZone()) {
-            ZoneOption.warnIfMachineZoneIsMisread(err);
-        }
         if (summary.runsBackwards() && file.hashes().first().record().key().isPresent()) {
             warn(
                     file.source().path(),

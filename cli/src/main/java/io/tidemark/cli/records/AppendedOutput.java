@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Standard output, to which several runs of a command append. If it is a regular file, a run can take back what it has
@@ -13,7 +14,9 @@ import java.util.Optional;
  */
 final class AppendedOutput {
     private static final int FILE_TYPE = 0xf000;
-    private static final int PIPE = 0x1000;
+
+    /** Some shells, and ssh, connect programs with a socket. */
+    private static final Set<Integer> PIPE_OR_SOCKET = Set.of(0x1000, 0xc000);
 
     private final Optional<Output.Target> target;
     private final Optional<Output.Target> file;
@@ -35,7 +38,8 @@ final class AppendedOutput {
     boolean isPipe() {
         try {
             return target.isPresent()
-                    && ((int) Files.getAttribute(target.get().path(), "unix:mode") & FILE_TYPE) == PIPE;
+                    && PIPE_OR_SOCKET.contains(
+                            (int) Files.getAttribute(target.get().path(), "unix:mode") & FILE_TYPE);
         } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }

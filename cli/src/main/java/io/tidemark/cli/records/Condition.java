@@ -10,11 +10,8 @@ import io.tidemark.api.search.Comparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * A condition of {@code --where}, such as {@code user.id=7}. The web page reads the same ones, in conditions.js.
@@ -33,9 +30,9 @@ record Condition(String path, String operator, String typed) {
             "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s++(?="
                     + NEXT + ")|\\s*\\z)",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
-    /** A value in other quotes, with the rest of an operator, or with a second condition. Some values are like that. */
+    /** A value in other quotes, with the rest of an operator, or with a second condition. Such a text needs double quotes. */
     private static final Pattern LOOKS_LIKE_SYNTAX =
-            Pattern.compile("['‘“].*['’”]|[=<>].*|(?>.*?(?:[\\s,;|]|&&)).*[=<>].*", Pattern.DOTALL);
+            Pattern.compile("['‘“`].*['’”`]|[=<>\"].*|.*(?:&&|\\|\\|).*|(?>.*?[\\s,;|]).*[=<>].*", Pattern.DOTALL);
 
     private static final Pattern INDEX = Pattern.compile("\\[(\\d*|\\*)]");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -43,38 +40,35 @@ record Condition(String path, String operator, String typed) {
     /** The value of one option: alternatives with "or" between them. Each has conditions with "and" between them. */
     record AnyOf(List<List<Condition>> alternatives, String typed) {}
 
-    /** Reads the value of an option. */
-    static final class Converter implements ITypeConverter<AnyOf> {
-        @Override
-        public AnyOf convert(String text) {
-            List<MatchResult> found = TYPED.matcher(text).results().toList();
-            if (found.isEmpty()) {
-                throw new TypeConversionException(text + " is not a condition such as city=Oslo, city!=Oslo or"
-                        + " \"user.age>=18\". --grep finds a text");
-            }
-            List<List<Condition>> alternatives = new ArrayList<>();
-            alternatives.add(new ArrayList<>());
-            for (MatchResult typed : found) {
-                alternatives.get(alternatives.size() - 1).add(of(typed));
-                if ("or".equalsIgnoreCase(typed.group(4))) {
-                    alternatives.add(new ArrayList<>());
-                }
-            }
-            if (alternatives.size() > 1) {
-                found.forEach(Condition::checkInAlternative);
-            }
-            return new AnyOf(alternatives, text);
+    /** @throws IllegalArgumentException if the text is no list of conditions; the message says what to write */
+    static AnyOf parse(String text) {
+        List<MatchResult> found = TYPED.matcher(text).results().toList();
+        if (found.isEmpty()) {
+            throw new IllegalArgumentException(text + " is not a condition such as city=Oslo, city!=Oslo or"
+                    + " \"user.age>=18\". --grep finds a text");
         }
+        List<List<Condition>> alternatives = new ArrayList<>();
+        alternatives.add(new ArrayList<>());
+        for (MatchResult typed : found) {
+            alternatives.get(alternatives.size() - 1).add(of(typed));
+            if ("or".equalsIgnoreCase(typed.group(4))) {
+                alternatives.add(new ArrayList<>());
+            }
+        }
+        if (alternatives.size() > 1) {
+            found.forEach(Condition::checkInAlternative);
+        }
+        return new AnyOf(alternatives, text);
     }
 
     private static void checkInAlternative(MatchResult typed) {
         if (of(typed).isKey()) {
-            throw new TypeConversionException(
+            throw new IllegalArgumentException(
                     "key= cannot be in an alternative. --key applies to all of them; for several keys, read once for each");
         }
         if (typed.group(1).replaceAll("\\([^()]*\\)", "").contains("(")
                 && !typed.group(1).startsWith("\"")) {
-            throw new TypeConversionException(
+            throw new IllegalArgumentException(
                     "conditions have no parentheses. \"and\" binds tighter than \"or\", and a second --where applies to all alternatives");
         }
     }
@@ -85,16 +79,25 @@ record Condition(String path, String operator, String typed) {
         Condition condition =
                 new Condition(textOf(name), operator, typed.group(3).strip());
         if (!name.startsWith("\"") && INDEX.matcher(name).find()) {
-            throw new TypeConversionException(name + " has an index. Leave it out: any element of an array can match");
+            throw new IllegalArgumentException(name + " has an index. Leave it out: any element of an array can match");
         }
         if (condition.operator().matches("[<>]=?")
                 && !condition.value().isNumber()
                 && !Comparison.isTimeOrMonth(condition.text())) {
-            throw new TypeConversionException(
+            throw new IllegalArgumentException(
                     condition.operator() + " needs a number or a time, not " + condition.typed()
                             + (condition.typed().matches("(?is).*\\s(and|or)\\s.*")
                                     ? ". Each condition needs its field, and a name with \"and\" or \"or\" needs double quotes"
                                     : ". Write a number as 1200.5, and a date as 2026-05-20"));
+        }
+        if (condition.text().equals(condition.typed())
+                && LOOKS_LIKE_SYNTAX.matcher(condition.typed()).matches()) {
+            throw new IllegalArgumentException("is unclear: for " + condition.path() + ", the value is "
+                    + condition.typed()
+                    + ". Write \"and\" or \"or\" between conditions, one of = != < <= > >= in each, and only double quotes"
+                    + " around a value. If you mean this text, write "
+                    + condition.with(
+                            operator, TextNode.valueOf(condition.typed()).toString()));
         }
         return condition;
     }
@@ -122,13 +125,6 @@ record Condition(String path, String operator, String typed) {
     /** Returns whether the two are a lower and an upper bound of one field. */
     boolean isOpposite(Condition other) {
         return other.path.equals(path) && (operator + other.operator).matches("<=?>=?|>=?<=?");
-    }
-
-    Optional<String> warning() {
-        return Optional.of("in the condition for " + path + ", the value is " + typed + ". Write \"and\" between"
-                        + " conditions, one of = != < <= > >= in each, and only double quotes around a value")
-                .filter(any ->
-                        text().equals(typed) && LOOKS_LIKE_SYNTAX.matcher(typed).matches());
     }
 
     /** Beside JSON, this takes {@code True} and {@code .5}. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.search.EventFilter;
-import io.tidemark.cli.client.Terminal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +33,7 @@ final class ConditionOptions {
     @Option(
             names = "--where",
             paramLabel = "CONDITION",
-            converter = Condition.Converter.class,
+            converter = WhereConverter.class,
             description = "only records whose JSON meets this, such as city=Oslo, user.id!=7 or 'sum>100'."
                     + " Join conditions with \"and\" and \"or\". A record must meet each --where")
     List<Condition.AnyOf> where = new ArrayList<>();
@@ -64,6 +63,18 @@ final class ConditionOptions {
         COMMA
     }
 
+    /** Reads the value of {@code --where}. */
+    static final class WhereConverter implements ITypeConverter<Condition.AnyOf> {
+        @Override
+        public Condition.AnyOf convert(String text) {
+            try {
+                return Condition.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
     /** The value of {@code --filters}. */
     record Filters(ArrayNode patterns) {
         /** Reads the value of an option. */
@@ -79,26 +90,20 @@ final class ConditionOptions {
     }
 
     /** Throws if the options do not go together. */
-    void warnOfMistakes() {
+    void check() {
         if (ignoresCase && conditions().anyMatch(Condition::needsCase)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--where-ignore-case goes neither with != nor with key=. Leave it out, and name each spelling; --key finds an exact key");
         }
         if (ignoresCase && where.isEmpty()) {
-            spec.commandLine()
-                    .getErr()
-                    .println("tidemark: --where-ignore-case applies only to --where, so it has no effect here");
+            throw new ParameterException(spec.commandLine(), "--where-ignore-case needs --where. For --grep, use -i");
         }
-        conditions()
-                .flatMap(condition -> condition.warning().stream())
-                .forEach(warning -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning)));
         if (decimalMark.equals(Optional.of(Mark.COMMA))
                 && conditions().anyMatch(condition -> condition.typed().matches("-?[1-9]\\d{0,2}\\.\\d{3}"))) {
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "tidemark: in a condition, a point is always the decimal mark. Write thousands without it");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "in a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000");
         }
     }
 

@@ -100,8 +100,8 @@ public final class HistogramCommand implements Runnable {
                     spec.commandLine(), "--by decides the number of bars, so it cannot have --buckets");
         }
         parallel.check();
-        filter.warnOfMistakes();
-        conditions.warnOfMistakes();
+        filter.check();
+        conditions.check();
         List<JsonNode> rows = new ArrayList<>();
         Map<String, String> query = range.parameters(times);
         ApiClient api = connection.connect();
@@ -192,6 +192,7 @@ public final class HistogramCommand implements Runnable {
             while (true) {
                 ApiClient client = query.containsKey("page_token") ? api.patient() : api;
                 JsonNode histogram = client.json(ApiCall.get(path, query));
+                UncomparedWarning.requireDecimalMark(histogram);
                 heldBack.add(histogram);
                 if (!histogram.has("next_page_token") || (!isSearch() && !exact)) {
                     return histogram;

@@ -64,6 +64,7 @@ record HistogramSplits(ApiClient api, String path, Map<String, String> query) im
                         answer.path("data").path(i));
             }
         }
+        UncomparedWarning.requireDecimalMark(answer);
         if (answer.has("uncompared")) {
             ObjectNode uncompared = sum.withObjectProperty("uncompared");
             increase(uncompared, "count", answer.path("uncompared"));

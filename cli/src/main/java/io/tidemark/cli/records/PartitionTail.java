@@ -3,6 +3,7 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.TypedOffset;
 import java.time.Duration;
@@ -126,15 +127,19 @@ final class PartitionTail {
     }
 
     private RecordPage fetch(long offset, Map<String, String> more) {
-        return filter.read(search -> fetch(offset, more, search));
-    }
-
-    private RecordPage fetch(long offset, Map<String, String> more, Map<String, String> search) {
         Map<String, String> query = new TreeMap<>(RecordPage.FORMATS);
-        query.putAll(search);
+        query.putAll(filter.parameters());
         query.put("offset", Long.toString(offset));
         query.put("isolation_level", source.isolation());
         query.putAll(more);
-        return RecordPage.parse(api.bytes(ApiCall.get(source.path() + "/partitions/" + partition + "/records", query)));
+        try {
+            return RecordPage.parse(
+                    api.bytes(ApiCall.get(source.path() + "/partitions/" + partition + "/records", query)));
+        } catch (ApiRefusal e) {
+            throw e.status() == 414
+                    ? new CommandFailure(
+                            "The text of --grep is too long for a URL. Search for a part of it, or use read without --offset.")
+                    : e;
+        }
     }
 }

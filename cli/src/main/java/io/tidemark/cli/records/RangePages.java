@@ -51,6 +51,10 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
      */
     record Selection(
             SourceOptions source, ObjectNode query, TextFilter filter, ConditionOptions conditions, boolean isRaw) {
+        Selection with(ObjectNode otherQuery) {
+            return new Selection(source, otherQuery, filter, conditions, isRaw);
+        }
+
         boolean isBackward() {
             return query.path("order").asText().equalsIgnoreCase("newest");
         }
@@ -160,11 +164,6 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
         return splits.map(ParallelRead::progress);
     }
 
-    /** Reads one page of another query with the same search. */
-    RecordPage read(ObjectNode query, long wanted) {
-        return read(api, query, wanted);
-    }
-
     private RecordPage read(ApiClient client, ObjectNode query, long wanted) {
         long limit = Math.min(wanted, PAGE_RECORDS);
         return read(query, limit, call -> page(client, call));
@@ -175,12 +174,10 @@ final class RangePages implements SplitApi<ReadRecord>, AutoCloseable {
     }
 
     private RecordPage read(ObjectNode query, long limit, Function<ApiCall, RecordPage> send) {
-        return selection.filter().read(search -> {
-            ObjectNode body = query.deepCopy().put("limit", selection.filter().isInApi() ? limit : PAGE_RECORDS);
-            search.forEach(body::put);
-            selection.conditions().parameters().forEach(body::put);
-            return send.apply(selection.source().read(body));
-        });
+        ObjectNode body = query.deepCopy().put("limit", limit);
+        selection.filter().parameters().forEach(body::put);
+        selection.conditions().parameters().forEach(body::put);
+        return send.apply(selection.source().read(body));
     }
 
     @Override

@@ -1,18 +1,15 @@
 package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.CommandFailure;
-import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Prints the pages of a time range for {@code read}, with their warnings and the progress. Used once. */
 final class RangePrinter {
@@ -25,12 +22,13 @@ final class RangePrinter {
     private final HeldBackWarning heldBack;
     private final Optional<ReadPlace> place;
     private final PrintWriter err;
-
-    /** The last printed record of a read backwards, and the first one of another read. */
-    private Optional<ReadRecord> previous = Optional.empty();
+    private final int maxParallel;
+    private final UncomparedWarning uncompared;
 
     private boolean hasGaps;
-    private boolean hasRisen;
+    private boolean isCompacted;
+    private boolean isFirstQuery = true;
+    private long printed;
     private boolean hasScannedLong;
 
     RangePrinter(
@@ -39,7 +37,10 @@ final class RangePrinter {
             RecordPrinter printer,
             Optional<SearchHints> hints,
             HeldBackWarning heldBack,
-            Optional<ReadPlace> place) {
+            Optional<ReadPlace> place,
+            int maxParallel) {
+        this.maxParallel = maxParallel;
+        this.uncompared = new UncomparedWarning(selection.conditions());
         this.api = api;
         this.selection = selection;
         this.printer = printer;
@@ -59,18 +60,52 @@ final class RangePrinter {
      *
      * @param follows whether to go on after the present end
      */
-    long print(Optional<String> firstToken, long limit, boolean follows, int maxParallel) {
+    long print(Optional<String> firstToken, long limit, boolean follows) {
+        try {
+            read(selection, firstToken, limit, follows, this::print);
+        } finally {
+            uncompared.print();
+        }
+        return printed;
+    }
+
+    /** Prints the first or newest records by timestamp. In a compacted topic, the written order decides the state of a key. */
+    long printByTime(long limit) {
+        TimeRanking.Reader reader = (query, wanted, sink) -> read(
+                        selection.with(query),
+                        Optional.empty(),
+                        wanted,
+                        /* follows= */ false,
+                        records -> isCompacted ? print(records) : sink.test(records))
+                || isCompacted;
+        try {
+            new TimeRanking(selection.query(), reader, TimeRanking.MAX_BYTES).print(limit, this::print);
+        } finally {
+            uncompared.print();
+        }
+        return printed;
+    }
+
+    /** Reads up to the limit, or until the sink returns false. Returns whether it has come to the end of the range. */
+    private boolean read(
+            RangePages.Selection range,
+            Optional<String> firstToken,
+            long limit,
+            boolean follows,
+            Predicate<List<ReadRecord>> sink) {
         boolean knowsTheEnd = place.map(ReadPlace::endsAtNextEnd).orElse(true);
-        UncomparedWarning uncompared = new UncomparedWarning(selection.conditions());
+        boolean hasEnded = false;
         long count = 0;
         try (Progress progress = new Progress(err);
                 RangePages pages = new RangePages(
-                        api, selection, place.map(ReadPlace::seenBefore).orElse(Map.of()), maxParallel)) {
+                        api, range, place.map(ReadPlace::seenBefore).orElse(Map.of()), maxParallel)) {
             SplitProgress bytes = new SplitProgress(progress, err);
             pages.begin(place.flatMap(ReadPlace::token).or(() -> firstToken), limit);
             place.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
             for (boolean goesOn = true; goesOn; ) {
                 RecordPage page = pages.take(limit - count);
+                UncomparedWarning.requireDecimalMark(page.fields());
+                isCompacted |= isFirstQuery && page.fields().has("compacted");
                 List<ReadRecord> records =
                         page.records().stream().limit(limit - count).toList();
                 long read = count += records.size();
@@ -79,11 +114,16 @@ final class RangePrinter {
                         && read < limit
                         && (follows || !isCaughtUp || !knowsTheEnd);
                 knowsTheEnd |= isCaughtUp;
+                hasEnded = !page.fields().has("next_page_token")
+                        && records.size() == page.records().size();
                 if (goesOn) {
                     pages.askAfter(page, limit - read, isCaughtUp && follows ? POLL_PAUSE : Duration.ZERO);
                 }
                 progress.clear();
-                uncompared.add(page.fields());
+                // A narrower query would count the same records again.
+                if (isFirstQuery) {
+                    uncompared.add(page.fields());
+                }
                 heldBack.add(page.fields());
                 // A read that follows has no end, and the next program of a pipe can end this one.
                 if ((isCaughtUp && follows) || (read > 0 && !Terminal.showsOutput())) {
@@ -91,14 +131,17 @@ final class RangePrinter {
                 }
                 // A run that is stopped inside a page has passed its losses, so they come first.
                 reportLosses(page.fields());
-                place.ifPresentOrElse(
-                        saved -> saved.move(
-                                page.fields(),
-                                records,
-                                records.size() == page.records().size(),
-                                pages.passed(),
-                                this::print),
-                        () -> print(records));
+                if (place.isPresent()) {
+                    place.get()
+                            .move(
+                                    page.fields(),
+                                    records,
+                                    records.size() == page.records().size(),
+                                    pages.passed(),
+                                    sink::test);
+                } else {
+                    goesOn &= sink.test(records);
+                }
                 if (!hasScannedLong && goesOn && !isCaughtUp && records.size() < RangePages.PAGE_RECORDS) {
                     hasScannedLong = true;
                     KeyIndexHint.afterLongScan(api, selection.source(), selection.conditions())
@@ -109,88 +152,20 @@ final class RangePrinter {
                             + pages.progress().map(bytes::describe).orElse(""));
                 }
             }
-            progress.clear();
-            if (selection.isBackward() && limit == 1) {
-                previous.flatMap(answer -> newerBefore(answer, pages)).ifPresent(this::warnIfTimeRises);
-            } else if (limit == 1 && place.filter(ReadPlace::isResumed).isEmpty()) {
-                previous.flatMap(answer -> olderBehind(answer, pages)).ifPresent(this::warnOfOlder);
-            }
-        } catch (Output.ClosedException e) {
-            place.ifPresent(ReadPlace::warnOfPipe);
-            // A closed pipe ends the command with status 0, and a later run would not name the gap again.
-            if (place.isEmpty() || !hasGaps) {
-                throw e;
-            }
-        } finally {
-            uncompared.print();
         }
-        return count;
+        isFirstQuery = false;
+        return hasEnded;
     }
 
-    private void print(List<ReadRecord> records) {
+    /** Returns true, as a sink that takes more. */
+    private boolean print(List<ReadRecord> records) {
+        printed += records.size();
         printer.print(records);
         records.stream()
                 .filter(record -> record.flags().contains("too_large"))
                 .forEach(record -> reportGap("partition " + record.partition() + ": the record at offset "
                         + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
-        if (selection.isBackward()) {
-            records.forEach(this::warnIfTimeRises);
-        } else {
-            previous = previous.or(() -> records.stream().findFirst());
-        }
-    }
-
-    /** One record cannot show that times rise. On sorted data, this looks only at the time that the read has searched. */
-    private Optional<ReadRecord> newerBefore(ReadRecord answer, RangePages pages) {
-        ObjectNode newer = selection
-                .query()
-                .deepCopy()
-                .put("order", "partition")
-                .put("partition", answer.partition())
-                .put(
-                        "from",
-                        Instant.ofEpochMilli(answer.timestampMs()).plusMillis(1).toString());
-        return firstOf(newer, pages).filter(found -> found.offset() < answer.offset());
-    }
-
-    /** Looks between --from and the one record that was printed. On sorted data, no record has such a time. */
-    private Optional<ReadRecord> olderBehind(ReadRecord answer, RangePages pages) {
-        ObjectNode older = selection.query().deepCopy().without("follow");
-        Instant time = Instant.ofEpochMilli(answer.timestampMs());
-        if (!older.has("from") || !Instant.parse(older.path("from").asText()).isBefore(time)) {
-            return Optional.empty();
-        }
-        if (older.path("order").asText().equalsIgnoreCase("partition")) {
-            older.put("partition", answer.partition());
-        }
-        return firstOf(older.put("to", time.toString()), pages);
-    }
-
-    private static Optional<ReadRecord> firstOf(ObjectNode query, RangePages pages) {
-        try {
-            return pages.read(query, 1).records().stream().findFirst();
-        } catch (CommandFailure onlyAWarningIsLost) {
-            return Optional.empty();
-        }
-    }
-
-    private void warnOfOlder(ReadRecord record) {
-        err.println("tidemark: partition " + record.partition() + " is not sorted by time: offset " + record.offset()
-                + " has the time " + Instant.ofEpochMilli(record.timestampMs())
-                + ", which is nearer to --from than that"
-                + " of the printed record. A partition is read in the order in which it was written.");
-    }
-
-    private void warnIfTimeRises(ReadRecord record) {
-        if (!hasRisen
-                && previous.filter(last -> last.timestampMs() < record.timestampMs())
-                        .isPresent()) {
-            hasRisen = true;
-            err.println("tidemark: partition " + record.partition() + " is not sorted by time: offset "
-                    + record.offset() + " has a later time than a record that --newest puts before it."
-                    + " --newest begins with the record that was written last, whatever its time is.");
-        }
-        previous = Optional.of(record);
+        return true;
     }
 
     private void reportLosses(JsonNode page) {

@@ -1,7 +1,9 @@
 package io.tidemark.cli.records;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.json.RecordSearch;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiOutage;
 import io.tidemark.cli.client.ApiRefusal;
@@ -80,7 +82,7 @@ public final class ReadCommand implements Runnable {
     @Option(
             names = {"-n", "--limit"},
             paramLabel = "N",
-            description = "at most this many records")
+            description = "at most this many records. With --newest or --from, the newest or first by timestamp")
     long limit = Long.MAX_VALUE;
 
     @Option(
@@ -89,7 +91,10 @@ public final class ReadCommand implements Runnable {
             description = "mix the partitions by time (default), or read one after the other, which is faster")
     String order = "time";
 
-    @Option(names = "--newest", description = "read each partition from its end backwards, newest records first")
+    @Option(
+            names = "--newest",
+            description =
+                    "with -n, the newest records by timestamp; without it, all, and those written last come first")
     boolean newest;
 
     @Option(
@@ -116,8 +121,8 @@ public final class ReadCommand implements Runnable {
 
     @Override
     public void run() {
-        filter.warnOfMistakes();
-        conditions.warnOfMistakes();
+        filter.check();
+        conditions.check();
         if (limit < 1) {
             throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
         }
@@ -149,9 +154,14 @@ public final class ReadCommand implements Runnable {
             read(range.parameters(times), printer, needsRange, Optional.empty());
         } else {
             AppendedOutput appended = new AppendedOutput(Output.of(spec));
+            if (appended.isPipe()) {
+                throw new CommandFailure(
+                        "--cursor-file cannot write into a pipe, because the next program could lose records that"
+                                + " count as printed. Append to a file with >>. In a container, do that inside: sh -c 'tidemark read … >> FILE'.");
+            }
             try (ReadPlace place = new ReadPlace(
                     cursorFile.get(),
-                    typedSelection(),
+                    this::typedSelection,
                     () -> range.parameters(times),
                     appended,
                     spec.commandLine().getErr())) {
@@ -164,7 +174,11 @@ public final class ReadCommand implements Runnable {
     }
 
     /** Returns the options that decide the records, their order and their columns, as they were typed. */
-    private Map<String, String> typedSelection() {
+    private Map<String, String> typedSelection(JsonNode saved) {
+        // A saved token fits only the places in which its first run has searched.
+        if (filter.scope.isEmpty() && saved.path("search").asText().contains("\"search_in\":\"auto\"")) {
+            filter.scope = Optional.of(RecordSearch.Scope.AUTO);
+        }
         Map<String, String> typed = new LinkedHashMap<>();
         typed.put("topic", range.source.topic);
         typed.put("--from", range.from.orElse(""));
@@ -191,7 +205,7 @@ public final class ReadCommand implements Runnable {
                     .getErr()
                     .println("tidemark: this read has ended at its --to, "
                             + place.range().get("to") + ", and prints nothing more."
-                            + " For a nightly export, leave --to out. To start again, delete " + place.name() + ".");
+                            + " To start again, delete " + place.name() + ".");
             return;
         }
         if (appended.endsInsideALine()) {
@@ -311,8 +325,11 @@ public final class ReadCommand implements Runnable {
         }
         RangePages.Selection selection =
                 new RangePages.Selection(range.source, query, filter, conditions, printer.printsRawValues());
-        RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, place);
-        long count = run.print(offset.filter(END::equals).map(end -> "latest"), limit, follow, parallel.requests);
+        RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, place, parallel.requests);
+        boolean isFirstFromATime = query.has("from") && !query.has("follow") && order.equalsIgnoreCase("time");
+        long count = limit < Long.MAX_VALUE && (isBackward() || isFirstFromATime)
+                ? run.printByTime(limit)
+                : run.print(offset.filter(END::equals).map(end -> "latest"), limit, follow);
         hasGaps = run.hasGaps();
         return count;
     }

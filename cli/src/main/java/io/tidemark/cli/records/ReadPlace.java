@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.CommandFailure;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +39,7 @@ final class ReadPlace implements AutoCloseable {
     private final CursorFile file;
     private final AppendedOutput output;
     private final boolean isResumed;
+    private final Instant startedAt = Instant.now();
     private final Map<Integer, Long> seenBefore = new HashMap<>();
     private final Thread onStop = new Thread(this::saveAtStop, "save-cursor");
     private final Lock printing = new ReentrantLock(/* fair= */ true);
@@ -47,12 +50,12 @@ final class ReadPlace implements AutoCloseable {
     private Optional<ObjectNode> written = Optional.empty();
 
     /**
-     * @param typed the options that decide the records, by name. They must be those of the first run.
-     * @param range gives the parameters of the API for the typed times; only the first run asks it
+     * @param options gets the saved options, and returns those that decide the records, by name. Both must be the same.
+     * @param range gives the parameters of the API for the typed times
      */
     ReadPlace(
             Path path,
-            Map<String, String> typed,
+            Function<JsonNode, Map<String, String>> options,
             Supplier<Map<String, String>> range,
             AppendedOutput output,
             PrintWriter err) {
@@ -61,7 +64,12 @@ final class ReadPlace implements AutoCloseable {
         this.file = new CursorFile(path);
         try {
             Optional<ObjectNode> saved = file.read();
+            Map<String, String> typed = options.apply(
+                    saved.orElseGet(JsonNodeFactory.instance::objectNode).path("typed"));
             saved.ifPresent(json -> requireSame(json.path("typed"), typed));
+            saved.filter(json -> json.path("finished").asBoolean())
+                    .ifPresent(json -> requireSameEnd(
+                            json.at("/range/to").asText(), range.get().getOrDefault("to", "")));
             this.isResumed = saved.isPresent();
             this.place = saved.orElseGet(() -> {
                 ObjectNode first = JsonNodeFactory.instance.objectNode().put("caught_up", true);
@@ -90,6 +98,14 @@ final class ReadPlace implements AutoCloseable {
         });
     }
 
+    private void requireSameEnd(String saved, String present) {
+        if (!saved.equals(present)) {
+            throw new CommandFailure(
+                    "The read of " + file.name() + " has ended at its --to, " + saved + ", but --to now means "
+                            + present + ". For a nightly export, leave --to out, and name another cursor file.");
+        }
+    }
+
     Path name() {
         return file.name();
     }
@@ -103,12 +119,22 @@ final class ReadPlace implements AutoCloseable {
     }
 
     boolean isFinished() {
-        return place.path("finished").asBoolean();
+        return place.path("finished").asBoolean() && !endsEarly();
+    }
+
+    /** Returns whether the ends of the token were fixed before the time of {@code --to}. More records are then to come. */
+    private boolean endsEarly() {
+        return place.path("ends_early").asBoolean(isEndAhead());
+    }
+
+    private boolean isEndAhead() {
+        return place.path("range").has("to")
+                && Instant.parse(place.at("/range/to").asText()).isAfter(startedAt);
     }
 
     /** Returns false if the token only leads to the end of an earlier run, and this run must look at the present one too. */
     boolean endsAtNextEnd() {
-        return place.path("caught_up").asBoolean() || isCompleteAtNextEnd();
+        return place.path("caught_up").asBoolean() || (isCompleteAtNextEnd() && !endsEarly());
     }
 
     /** A read with an end is not finished while an open transaction holds back records that may be in its range. */
@@ -159,7 +185,8 @@ final class ReadPlace implements AutoCloseable {
         printing.lock();
         try {
             if (page.has("end_offsets")) {
-                place.put("held_back", page.findValuesAsText("may_be_in_range").contains("true"));
+                place.put("held_back", page.findValuesAsText("may_be_in_range").contains("true"))
+                        .put("ends_early", isEndAhead());
             }
             if (page.has("page_token")) {
                 place.put("token", page.path("page_token").asText()).put("caught_up", false);
@@ -208,18 +235,10 @@ final class ReadPlace implements AutoCloseable {
                 printing.lock();
             }
             saveAndRelease();
-            warnOfPipe();
         } catch (CommandFailure e) {
             err.println("tidemark: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    void warnOfPipe() {
-        if (hasPrinted() && output.isPipe()) {
-            err.println("tidemark: the next run goes on after all that went into the pipe. If this stop has also ended"
-                    + " the program that reads the pipe, its last records are lost: then delete " + name() + ".");
         }
     }
 

@@ -113,6 +113,7 @@ final class SearchHints {
                                         .or(() -> severalValues(condition, all)))
                         .or(() -> wholePeriod(condition))
                         .or(() -> otherCase(condition))
+                        .or(() -> otherField(condition))
                         .or(() ->
                                 isFound ? Optional.empty() : new MisreadValues(newest, conditions).hintFor(condition));
                 if (hint.isPresent()) {
@@ -150,6 +151,17 @@ final class SearchHints {
                                 + condition.with(condition.operator(), condition.typed()))
                 .filter(any ->
                         part.matches("key|value") && newest.sample().paths().contains("value." + part));
+    }
+
+    private Optional<String> otherField(Condition condition) {
+        String word = condition.typed();
+        return Optional.of(
+                        condition.with(condition.operator(), word) + " compares with the text " + NODES.textNode(word)
+                                + ", and not with the field " + word + ". A condition cannot compare two fields.")
+                .filter(any -> !condition.isKey()
+                        && word.matches("[\\pL_@$].*")
+                        && condition.value().isTextual()
+                        && newest.sample().paths().contains(Condition.fullPath(word)));
     }
 
     private Optional<String> severalValues(Condition condition, List<Condition> all) {

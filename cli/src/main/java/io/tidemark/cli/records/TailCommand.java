@@ -12,10 +12,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code tidemark tail}: prints the newest records of all partitions. */
+/** The command {@code tidemark tail}: prints the records that were written last to each partition. */
 @Command(
         name = "tail",
-        description = "print the last records of the partitions, mixed by time; -f follows",
+        description = "print the records that were written last, mixed by time; -f follows",
         footer = {"  tidemark tail orders -n 20 -f", "  tidemark tail app --grep error -i"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TailCommand implements Runnable {
@@ -52,7 +52,7 @@ public final class TailCommand implements Runnable {
 
     @Override
     public void run() {
-        filter.warnOfMistakes();
+        filter.check();
         if (count < 0 || count > MAX_RECORDS) {
             throw new ParameterException(
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");

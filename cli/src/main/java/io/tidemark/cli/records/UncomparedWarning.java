@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
 import java.util.Locale;
 
@@ -15,6 +16,17 @@ final class UncomparedWarning {
 
     UncomparedWarning(ConditionOptions conditions) {
         this.conditions = conditions;
+    }
+
+    /** Fails if the decimal mark would decide about a record of this answer. */
+    static void requireDecimalMark(JsonNode answer) {
+        JsonNode example = answer.at("/uncompared/example");
+        if (answer.path("uncompared").has("needs_decimal_mark")) {
+            throw new CommandFailure("Whether " + example.path("value") + " in "
+                    + Condition.nameOf(example.path("field").asText())
+                    + " matches depends on the decimal mark. Add --decimal-mark point for numbers such as 1,200.5,"
+                    + " or --decimal-mark comma for 1.200,5.");
+        }
     }
 
     /** A read that follows has no end. It warns when it has caught up, and again whenever the count has doubled. */
@@ -40,10 +52,6 @@ final class UncomparedWarning {
                 isComplete ? "" : " so far",
                 example.path("value"),
                 Condition.nameOf(example.path("field").asText()));
-        if (conditions.decimalMark.isEmpty()
-                && example.path("expected").asText().equals("number")) {
-            text += " For numbers such as 1,200 add --decimal-mark point, and for 800,50 --decimal-mark comma.";
-        }
         conditions.spec.commandLine().getErr().println(Terminal.safe(text));
     }
 }

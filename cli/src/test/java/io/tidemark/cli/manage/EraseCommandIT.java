@@ -402,7 +402,7 @@ final class EraseCommandIT {
             compact | -k base64:aw== -y   | 1 | --key=k
             compact | --key-base64 ! -y   | 2 | is not base64
             compact | -y                  | 2 | give either
-            compact | -k j -k k -y        | 2 | takes one key
+            compact | -k j -k k -y        | 2 | --key is given more than once
             delete  | --key k -y          | 1 | is not compacted
             delete  | --key k -y          | 1 | Add --history
             delete  | --key k --history   | 1 | A script needs --yes

@@ -103,20 +103,32 @@ class CursorFileIT {
         assertThat(next.out()).endsWith("599\nc\n");
     }
 
-    @Test
-    void finishedReadSaysSoEachTimeAndNamesTheCure() {
-        CommandResult first = export.run("--to=2099-01-01T00:00Z");
+    @ParameterizedTest
+    @ValueSource(strings = {"--to=now", "--to=-1ms"})
+    void finishedReadFailsEachNightIfItsEndHasMoved(String end) {
+        CommandResult first = export.run(end);
 
         for (int night = 2; night <= 3; night++) {
-            CommandResult later = export.run("--to=2099-01-01T00:00Z");
+            CommandResult later = export.run(end);
 
-            assertThat(later.status()).isZero();
+            assertThat(later.status()).isEqualTo(1);
             assertThat(later.out()).isEqualTo(first.out());
-            assertThat(later.err())
-                    .contains("has ended", "For a nightly export, leave --to out")
-                    .hasLineCount(1);
+            assertThat(later.err()).contains("--to now means", "leave --to out");
         }
+        assertThat(first.status()).isZero();
         assertThat(first.err()).isEmpty();
+    }
+
+    @Test
+    void readWhoseEndIsAheadGoesOn() {
+        export.run("--to=2099-01-01T00:00Z", VALUES);
+
+        for (String value : new String[] {"a", "b"}) {
+            command("write", topic, value);
+
+            assertThat(export.run("--to=2099-01-01T00:00Z", VALUES))
+                    .isEqualTo(new CommandResult(0, command("read", topic, VALUES), ""));
+        }
     }
 
     @ParameterizedTest
@@ -202,20 +214,14 @@ class CursorFileIT {
 
     @Test
     @Exhaustive
-    void closedPipeWarnsThatItsLastRecordsMayBeLostAndFailsAfterALoss() throws IOException, InterruptedException {
-        // The records are more than a pipe holds.
-        CLIENT.topic(topic)
-                .writeAll(IntStream.range(0, 600).mapToObj(i -> "x".repeat(500)).toList());
-        String read = "tidemark read " + topic + " --cursor-file orders.cursor | head -n 150";
+    void pipeIsRefusedBeforeAnythingIsRead() throws IOException, InterruptedException {
+        CommandResult piped = CommandProcess.run(
+                directory, export.url(), "tidemark read " + topic + " --cursor-file orders.cursor | cat");
 
-        CommandResult closed = CommandProcess.run(directory, export.url(), read);
-        command("topics", "trim", topic, "--yes", "--offset=700");
-        CommandResult next = CommandProcess.run(directory, export.url(), read);
-
-        assertThat(closed.status()).isZero();
-        assertThat(closed.err()).contains("the next run goes on after all that went into the pipe");
-        assertThat(next.status()).isEqualTo(1);
-        assertThat(next.err()).contains("to 699 were deleted");
+        assertThat(piped.status()).isEqualTo(1);
+        assertThat(piped.out()).isEmpty();
+        assertThat(piped.err()).contains("cannot write into a pipe", "sh -c '", ">> FILE'");
+        assertThat(export.cursor()).doesNotExist();
     }
 
     private static String command(String name, String... words) {

@@ -121,16 +121,19 @@ final class DecodedRecordsIT {
         assertThat(grep(command, "12.50")).containsExactly(0, 1);
         assertThat(grep(command, "PRICE", "-i")).containsExactly(0, 1, 2);
         assertThat(grep(command, "price", "--grep-in=stored")).isEmpty();
-        assertThat(grep(command, "web")).containsExactly(2);
-        assertThat(grep(command, "web", "--grep-in=all")).containsExactly(2, 3);
+        assertThat(grep(command, "web")).containsExactly(2, 3);
+        assertThat(grep(command, "web", "--grep-in=auto")).containsExactly(2);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"read", "tail"})
-    void grepFindsATextThatIsLongerThanAUrl(String command) {
+    @Test
+    void textThatIsLongerThanAUrlIsFoundByReadAndRefusedByTail() {
         run("write", topic, "ä".repeat(30_000));
 
-        assertThat(grep(command, "Ä".repeat(20_000), "-i")).containsExactly(2);
+        CommandResult tail = CommandResult.of("tail", topic, "--grep=" + "ä".repeat(20_000), "--url=" + server.url());
+
+        assertThat(grep("read", "Ä".repeat(20_000), "-i")).containsExactly(2);
+        assertThat(tail.status()).isEqualTo(1);
+        assertThat(tail.err()).contains("too long for a URL");
     }
 
     private List<Integer> grep(String command, String text, String... more) {

@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,9 +17,7 @@ import io.tidemark.client.Topic;
 import io.tidemark.client.TopicRecord;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -130,6 +127,38 @@ class LargeReadsIT {
     }
 
     @Test
+    void amountThatNeedsADecimalMarkFailsInALaterSplitBehindOtherUnreadValues() {
+        create("amounts")
+                .write(NewRecord.of("{\"n\":\"1,200\"}").partition(0).time(START.plusSeconds(3_600L * RECORDS)));
+
+        for (String command : List.of("read", "histogram")) {
+            CommandResult result = run(command, "amounts", "--where=n>50");
+
+            assertThat(result.status()).isEqualTo(1);
+            assertThat(result.err()).contains("\"1,200\" in n", "--decimal-mark point");
+        }
+        assertThat(count("max_bytes")).isGreaterThan(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--newest", "--from=2020"})
+    void bestRecordsAreFoundAcrossPagesAndSplits(String option) {
+        String name = "shuffled" + option.length();
+        Topic topic = DIRECT.topic(name);
+        topic.create(3, "forever");
+        IntStream.range(0, RECORDS).forEach(i -> write(topic, i * 37 % RECORDS));
+        List<String> sorted =
+                run("read", "events", option, "--format=value").out().lines().toList();
+
+        for (int wanted : List.of(1, 2, 50, 2 * RECORDS)) {
+            assertThat(run("read", name, option, "--format=value", "--limit=" + wanted)
+                            .out()
+                            .lines())
+                    .containsExactlyElementsOf(sorted.subList(0, Math.min(wanted, RECORDS)));
+        }
+    }
+
+    @Test
     void manySmallPartitionsCostOnePlanMoreThanTheirChain() {
         Topic topic = DIRECT.topic("thin");
         topic.create(40, "forever");
@@ -149,42 +178,30 @@ class LargeReadsIT {
     }
 
     @Test
-    void signalBehindAStalledPipeWaitsAndTheNextRunRepeatsNothing() throws IOException, InterruptedException {
-        List<String> values =
-                IntStream.range(0, 3_000).mapToObj(i -> i + "x".repeat(200)).toList();
-        Topic topic = DIRECT.topic("stalled");
-        topic.create(1, "forever");
-        topic.writeAll(values);
-        List<String> options = List.of(
-                "stalled", "--format=value", "--cursor-file=" + directory.resolve("cursor"), "--url=" + SERVER.url());
-        List<String> java = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.tidemark.cli.Main",
-                "read");
+    void signalSavesThePlaceAndTheNextRunRepeatsNothing() throws IOException, InterruptedException {
+        Topic topic = create("stopped");
+        Export export = new Export(directory, "stopped", SERVER.url().toString(), "stopped");
         Process first = new ProcessBuilder(
-                        Stream.concat(java.stream(), options.stream()).toList())
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "io.tidemark.cli.Main",
+                        "read",
+                        "stopped",
+                        "--follow",
+                        "--cursor-file=" + export.cursor(),
+                        "--url=" + export.url())
+                .redirectOutput(export.out().toFile())
                 .start();
-        try (InputStream out = first.getInputStream();
-                BufferedReader err = first.errorReader(UTF_8)) {
-            // Nobody reads the pipe. Linux gives it 64 KiB, and a step of 100 records is a third of that.
-            while (out.available() < 60_000 && first.isAlive()) {
-                Thread.sleep(50);
-            }
-            Thread.sleep(500);
+        try {
+            ConditionWaiter.holds(
+                    "records are printed", () -> export.out().toFile().length() > 0);
             first.toHandle().destroy();
+            first.waitFor();
+            write(topic, RECORDS);
 
-            assertThat(err.readLine()).contains("waiting until the output takes");
-            String printed = new String(out.readAllBytes(), UTF_8);
-            assertThat(err.readLine()).contains("the program that reads the pipe, its last records are lost");
-            assertThat(printed.lines()).hasSizeLessThan(1_000);
-            assertThat((printed
-                                    + CommandResult.of("read", options.toArray(String[]::new))
-                                            .out())
-                            .lines())
-                    .containsExactlyElementsOf(values);
+            assertThat(export.run()).isEqualTo(CommandResult.of("read", "stopped", "--url=" + SERVER.url()));
         } finally {
             first.destroyForcibly().waitFor();
         }

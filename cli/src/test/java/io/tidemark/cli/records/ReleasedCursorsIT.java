@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.server.LocalServer;
 import io.tidemark.server.ServerOptions;
 import io.tidemark.server.StartupException;
@@ -11,17 +14,18 @@ import io.tidemark.server.StorageBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
-/** Goes on with the cursor files that release 0.10.0 has written. {@code write-cursors.sh} beside the archive says how. */
+/** Goes on with the cursor files and tokens that releases have written. The scripts beside the archives say how. */
 @Exhaustive
 final class ReleasedCursorsIT {
     private static final String VALUES = "--format=value";
@@ -32,9 +36,8 @@ final class ReleasedCursorsIT {
     @AutoClose
     private LocalServer server;
 
-    @BeforeEach
-    void startOnTheReleasedData() throws IOException, StartupException {
-        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("cursors-0.10.0.zip"))) {
+    private void startOnTheDataOf(String release) throws IOException, StartupException {
+        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("cursors-" + release + ".zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (entry.isDirectory()) {
                     Files.createDirectories(directory.resolve(entry.getName()));
@@ -50,7 +53,8 @@ final class ReleasedCursorsIT {
     }
 
     @Test
-    void eachReadGoesOnAtItsPlace() throws IOException {
+    void eachReadGoesOnAtItsPlace() throws IOException, StartupException {
+        startOnTheDataOf("0.10.0");
         CommandResult.of("write", "orders", "%098d.".formatted(600), "--url=" + server.url());
         // That release has left 56 records behind its place.
         Files.writeString(export("first-page").out(), values(0, 200));
@@ -61,6 +65,7 @@ final class ReleasedCursorsIT {
         assertThat(export("caught-up").run(VALUES)).isEqualTo(new CommandResult(0, values(0, 601), ""));
         assertThat(export("after-a-page").run(VALUES)).isEqualTo(new CommandResult(0, values(0, 601), ""));
         assertThat(finished.out()).isEqualTo(values(0, 600));
+        assertThat(finished.status()).isEqualTo(1);
         assertThat(finished.err()).contains("leave --to out");
         assertThat(withoutToken.status()).isZero();
         assertThat(withoutToken.out()).isEqualTo(values(0, 601));
@@ -69,7 +74,8 @@ final class ReleasedCursorsIT {
     }
 
     @Test
-    void trimBehindAPlaceWithoutATokenFails() {
+    void trimBehindAPlaceWithoutATokenFails() throws IOException, StartupException {
+        startOnTheDataOf("0.10.0");
         CommandResult.of("topics", "trim", "orders", "--yes", "--offset=485", "--url=" + server.url());
 
         CommandResult result = export("first-page").run(VALUES);
@@ -80,7 +86,8 @@ final class ReleasedCursorsIT {
     }
 
     @Test
-    void placeWithoutATokenNamesEachTrimmedPartitionOfWhichItHasNoOffset() {
+    void placeWithoutATokenNamesEachTrimmedPartitionOfWhichItHasNoOffset() throws IOException, StartupException {
+        startOnTheDataOf("0.10.0");
         run("topics", "configure", "orders", "--partitions=3", "--yes");
         Stream.of("a", "b", "c").forEach(value -> run("write", "orders", "--partition=1", value));
         run("write", "orders", "--partition=2", "d");
@@ -93,6 +100,44 @@ final class ReleasedCursorsIT {
                 .contains("partition 1 begins at offset 2", "cannot show whether the records before it")
                 .doesNotContain("partition 0", "partition 2");
         assertThat(result.out().lines()).contains("c", "d");
+    }
+
+    @Test
+    void searchGoesOnInThePlacesOfItsFirstRunAndAnEndThatIsAheadIsReached() throws IOException, StartupException {
+        startOnTheDataOf("0.11.0");
+        run("write", "orders", "tea 4");
+
+        assertThat(export("search").run(VALUES, "--grep=tea"))
+                .isEqualTo(new CommandResult(0, "tea 1\ntea 3\ntea 4\n", ""));
+        assertThat(export("search").run(VALUES, "--grep=tea", "--grep-in=all").err())
+                .contains("for another search");
+        assertThat(export("ahead").run(VALUES, "--to=2099-01-01T00:00Z"))
+                .isEqualTo(new CommandResult(0, "tea 1\ntea 3\ntea 4\n", ""));
+    }
+
+    @Test
+    void tokenOfTheOldDefaultGoesOnWithAbortedRecords() throws IOException, StartupException {
+        startOnTheDataOf("0.11.0");
+        ApiClient api = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + server.url())
+                .connect();
+        String read = "/topics/orders/records?page_token="
+                + Files.readString(directory.resolve("read.token")).strip();
+        String histogram = "/topics/orders/histogram?buckets=1&page_token="
+                + Files.readString(directory.resolve("histogram.token")).strip();
+
+        for (String level : List.of("", "&isolation_level=read_uncommitted")) {
+            assertThat(api.json(ApiCall.get(read + level)).path("data").findValuesAsText("data"))
+                    .contains("aborted tea 2", "tea 3")
+                    .doesNotContain("tea 1");
+            assertThat(api.json(ApiCall.get(histogram + level))
+                            .at("/data/0/at_least")
+                            .asInt())
+                    .isEqualTo(3);
+        }
+        assertThat(api.json(ApiCall.get("/topics/orders/histogram?buckets=1"))
+                        .at("/data/0/at_most")
+                        .asInt())
+                .isEqualTo(2);
     }
 
     private void run(String command, String... words) {

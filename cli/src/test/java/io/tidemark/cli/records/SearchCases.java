@@ -18,11 +18,11 @@ public final class SearchCases {
     /**
      * @param typed into the search box, or as the value of {@code --where}
      * @param answer the offsets, or a part of the reason why there are none
-     * @param warning a part of it, or empty if there must be none
+     * @param refusal a part of it, or empty if there must be none
      * @param hint a part of it, or empty if there must be none
      * @param options of the command, where they are not just {@code --where}
      */
-    public record Case(String topic, String typed, String answer, String warning, String hint, List<String> options) {
+    public record Case(String topic, String typed, String answer, String refusal, String hint, List<String> options) {
         public boolean isEmpty() {
             return !Character.isDigit(answer.charAt(0));
         }
@@ -47,11 +47,15 @@ public final class SearchCases {
         shop    | paid!=true                        | 1
         shop    | paid=null                         | 2
         shop    | paid!=null                        | 0 1 4
+        shop    | user!=null                        | 0 1 2 4
+        shop    | user=null                         | -
+        shop    | city!=sum                         | 0 1 2 4 ~ and not with the field sum
+        shop    | city!='sum'                       | 0 1 2 4
         shop    | key=k1                            | 1 3
         shop    | key!=k0                           | 1 3 ~ write value.key!=k0
         shop    | value.key=1                       | 4
         shop    | value=city=Oslo                   | 3
-        shop    | 'sum': 5                          | 0         | --grep='sum': 5 | --grep-in=all
+        shop    | 'sum': 5                          | 0         | --grep='sum': 5
         shop    | key='k0' Oslo sum>5               | 2         | --key=k0 | --grep=Oslo | --where=sum>5
         shop    | Oslo sum>5                        | 2         | --grep=Oslo | --where=sum>5
         shop    | sum>5 and Oslo                    | 2         | --grep=Oslo | --where=sum>5
@@ -65,11 +69,11 @@ public final class SearchCases {
         shop    | city=Oslo '20'                    | 2         | --where=city=Oslo | --grep=20
         shop    | city=Oslo 20                      | -
         shop    | city<>Oslo                        | 1 4
-        shop    | city != `Oslo`                    | 0 1 2 4 ! the value is `Oslo`
+        shop    | city != `Oslo`                    | - ! the value is `Oslo`
         shop    | city=`New York`                   | - ! the value is `New York`
         shop    | city!='`Oslo`'                    | 0 1 2 4
         shop    | sum=>8                            | - ! the value is >8
-        shop    | city!==Oslo                       | 0 1 2 4 ! the value is =Oslo
+        shop    | city!==Oslo                       | - ! the value is =Oslo
         shop    | city=Oslo&&sum=5                  | - ! the value is Oslo&&sum=5
         shop    | city=Oslo,sum=5                   | - ! the value is Oslo,sum=5
         shop    | city=Oslo && sum=5                | 0         | --where=city=Oslo and sum=5
@@ -97,7 +101,8 @@ public final class SearchCases {
         rows    | at<2026                           | -
         odd     | url=/p?a=1&b=2                    | 0
         odd     | name=O`Brien                      | 0
-        odd     | name=`Tis`                        | 1 ! the value is `Tis`
+        odd     | name=`Tis`                        | - ! the value is `Tis`
+        odd     | name='`Tis`'                      | 1
         odd     | c>30 and c<31                     | 1
         odd     | c<200 and c>0 and c<=31 and c>=30 | 1
         odd     | c=1 and c=100                     | 0
@@ -107,7 +112,8 @@ public final class SearchCases {
         odd     | rate=NaN                          | 1
         odd     | low<-.5                           | 2
         odd     | iata=0E0                          | 0
-        odd     | iata!=0E0                         | 1 2
+        odd     | iata!=0E0                         | 1 2 ~ each value that it cannot compare
+        odd     | iata=1000                         | 2
         odd     | iata=0                            | -
         odd     | iata>999                          | 2
         odd     | speed!=200                        | 2
@@ -159,13 +165,11 @@ public final class SearchCases {
         proto   | cents!=250                        | 1 2
         proto   | note=x                            | -
         proto   | cent>100                          | Did you mean cents?
-        paid    | amount>750                        | 0
-        paid    | amount<=2022                      | 0
-        paid    | amount!=1200                      | 1 2 3 ~ amount!=1200 also finds each value that it cannot compare
+        paid    | amount>1500                       | -
+        paid    | amount!=7                         | 0 1 2 3 ~ amount!=7 also finds each value that it cannot compare
         counts  | n>500                             | 1 ~ the point of '1.200' counts as the decimal mark
         counts  | n>1000                            | If it separates thousands
         counts  | kg>1                              | 0
-        paid    | amount=1200                       | 0
         paid    | city=Paris or ctiy=Oslo           | 2 ~ No recent record has the field ctiy. Did you mean city?
         paid    | a=1 or city=Paris or ctiy=Oslo    | 2 ~ field ctiy
         paid    | value>80                          | write value.value>80
@@ -197,7 +201,7 @@ public final class SearchCases {
 
     private SearchCases() {}
 
-    /** An answer of {@code -} means that nothing is found, and that no reason is true. A warning follows a "!", and the hint beside offsets a "~". */
+    /** An answer of {@code -} means that nothing is found, and that no reason is true. A refusal follows a "!", and the hint beside offsets a "~". */
     public static Stream<Case> all() {
         return CASES.replace('\'', '"')
                 .replace('`', '\'')

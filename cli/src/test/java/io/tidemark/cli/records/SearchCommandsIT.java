@@ -61,34 +61,47 @@ class SearchCommandsIT {
         CommandResult result = onTerminal(Stream.concat(Stream.of("read", search.topic()), search.options().stream())
                 .toArray(String[]::new));
 
+        if (!search.refusal().isEmpty()) {
+            assertThat(result.status()).isEqualTo(2);
+            assertThat(result.err()).contains(search.refusal());
+            return;
+        }
         assertThat(offsets(result)).isEqualTo(search.isEmpty() ? "" : search.answer());
         if (search.isEmpty()) {
             assertThat(result.err()).contains(search.answer().equals("-") ? "No records match." : search.answer());
         }
-        assertThat(result.err()).contains(search.warning(), search.hint());
+        assertThat(result.err()).contains(search.hint());
         if (search.hint().isEmpty()) {
-            assertThat(result.err().lines())
-                    .allMatch(line -> line.matches("No records match.|.*(the value is|left out).*"));
+            assertThat(result.err().lines()).allMatch(line -> line.matches("No records match.|.*left out.*"));
         }
-        assertThat(result.err().contains("the value is"))
-                .isEqualTo(!search.warning().isEmpty());
     }
 
-    /** The page takes these for two conditions. For the command, they have always been one. */
     @ParameterizedTest
-    @ValueSource(strings = {"Oslo sum=5", "Oslo && sum=5", "Oslo, sum=5", "\"Oslo\" || sum>5"})
-    void valueThatLooksLikeASecondConditionGetsAWarningInAPipe(String value) {
+    @ValueSource(
+            strings = {
+                "Oslo sum=5",
+                "Oslo && sum=5",
+                "Oslo, sum=5",
+                "\"Oslo\" || sum>5",
+                "'Oslo'",
+                "\"Oslo",
+                "Oslo || Bergen"
+            })
+    void valueThatLooksLikeSyntaxIsRefusedAndItsQuotedFormIsTaken(String value) {
         for (String command : List.of("read", "histogram")) {
-            assertThat(run(command, "shop", "--where=city!=" + value).err())
-                    .hasLineCount(1)
-                    .contains("the value is " + value, "\"and\" between conditions");
+            CommandResult refused = run(command, "shop", "--where=city!=" + value);
+            String advised = refused.err().lines().findFirst().orElseThrow().replaceFirst(".*this text, write ", "");
+
+            assertThat(refused.status()).isEqualTo(2);
+            assertThat(refused.err()).contains("the value is " + value, "between conditions");
+            assertThat(offsets(run("read", "shop", "--where=" + advised))).isEqualTo("0 1 2 4");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"read", "histogram", "tail"})
-    void ignoreCaseWithoutATextGetsAWarning(String command) {
-        assertThat(run(command, "shop", "-i").err()).hasLineCount(1).contains("-i applies only to --grep");
+    void ignoreCaseWithoutATextIsRefused(String command) {
+        assertThat(run(command, "shop", "-i").status()).isEqualTo(2);
         assertThat(run(command, "shop", "-i", "--grep=oslo").err()).isEmpty();
     }
 
@@ -128,7 +141,7 @@ class SearchCommandsIT {
     @ValueSource(strings = {"read", "histogram"})
     void whereIgnoreCaseIsOfferedAndRefusesWhatItCannotDo(String command) {
         assertThat(run(command, "cases", "--where=borough=Croydon").err()).contains("--where-ignore-case finds it too");
-        assertThat(run(command, "cases", "--where-ignore-case").err()).contains("has no effect");
+        assertThat(run(command, "cases", "--where-ignore-case").err()).contains("needs --where");
         for (String where : List.of("borough!=Brent", "key=K0", "n=1 or n!=2")) {
             CommandResult result = run(command, "cases", "--where=" + where, "--where-ignore-case");
             assertThat(result.status()).isEqualTo(2);
@@ -236,7 +249,8 @@ class SearchCommandsIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        amount>750                  | 3 records were left out, because a value could not be compared, such as "1,200" in amount. For numbers
+        amount>1500                 | 1 record was left out, because a value could not be compared, such as "n/a" in amount.
+        city!=office                | and not with the field office
         amount>750 and city=Oslo    | 1 record was left out
         city=Paris or ctiy=Oslo     | Did you mean city?
         city=Oslo or Bergen         | or city=Bergen
@@ -250,6 +264,21 @@ class SearchCommandsIT {
 
             assertThat(result.status()).isZero();
             assertThat(result.err()).hasLineCount(1).contains(line);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"amount>1000", "amount=1200", "amount!=1200", "amount<2", "amount>800 and amount<801"})
+    void searchThatADecimalMarkWouldDecideFails(String where) {
+        for (String command : List.of("read", "histogram")) {
+            CommandResult result = run(command, "paid", "--where=" + where);
+
+            assertThat(result.status()).isEqualTo(1);
+            assertThat(result.out()).isEmpty();
+            assertThat(result.err()).contains("--decimal-mark point");
+            assertThat(run(command, "paid", "--where=" + where, "--decimal-mark=point")
+                            .status())
+                    .isZero();
         }
     }
 
@@ -293,9 +322,8 @@ class SearchCommandsIT {
         String warning = run("load", "backwards", file.toString(), "--key=id").err();
 
         assertThat(warning).contains("states.csv: the file runs backwards");
-        assertThat(valueAtNoon("backwards").out()).contains("placed");
-        assertThat(valueAtNoon("backwards").err()).contains("partition 0 is not sorted by time: offset 1");
-        assertThat(run("read", "backwards", "--newest").err()).hasLineCount(1).contains("not sorted by time");
+        assertThat(valueAtNoon("backwards").out()).contains("paid");
+        assertThat(valueAtNoon("backwards").err()).isEmpty();
 
         Path reversed = directory.resolve("reversed.csv");
         String cure = warning.replaceAll("(?s).*new topic: (.*) \\| tidemark load.*", "$1");

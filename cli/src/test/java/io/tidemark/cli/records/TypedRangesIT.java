@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which records the typed times of a command select. In a command, _ stands for a space. */
 class TypedRangesIT {
@@ -43,6 +44,8 @@ class TypedRangesIT {
             mixed.create(2, "forever");
             mixed.writeAll(Stream.of(at(30), at(2), at(40)).map(record -> record.partition(0)));
             mixed.writeAll(Stream.of(at(20), at(21)).map(record -> record.partition(1)));
+            run("topics create states retention.ms=-1 cleanup.policy=compact min.compaction.lag.ms=36500d");
+            client.topic("states").writeAll(Stream.of(at(30), at(2)).map(record -> record.key("k")));
         }
     }
 
@@ -74,20 +77,24 @@ class TypedRangesIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        mixed --from=2024-05-01T01:00Z -n 1                   | 20    | 2 | true
-        mixed -o @2024-05-01T01:00Z -n 1 --partition=0        | 30    | 2 | true
-        mixed --from=2024-05-01T01:00Z -n 1 --order=partition | 30    | 2 | true
-        mixed --from=2024-05-01T01:00Z -n 1 --follow          | 20    | 2 | true
-        mixed --from=2024-05-01T03:00Z -n 1                   | 20    | 2 | false
-        mixed --from=2024-05-01T01:00Z -n 1 --grep=0          | 20    | 2 | false
-        mixed --from=2024-05-01T01:00Z -n 2                   | 20 21 | 1 | false
-        mixed -n 1                                            | 20    | 1 | false
-        hours --from=2024-05-01T00:30Z -n 1                   | 1     | 2 | false
-        hours --from=2024-05-01T00:30Z -n 1 --order=partition | 2     | 2 | false
-        hours --from=2024-05-01T01:00Z -n 1                   | 1     | 1 | false
+        mixed --from=2024-05-01T01:00Z -n 1                   | 2        | 2
+        mixed -o @2024-05-01T01:00Z -n 1 --partition=0        | 2        | 2
+        mixed --from=2024-05-01T01:00Z -n 1 --order=partition | 30       | 1
+        mixed --from=2024-05-01T01:00Z -n 1 --follow          | 20       | 1
+        mixed --from=2024-05-01T03:00Z -n 1                   | 20       | 2
+        mixed --from=2024-05-01T01:00Z -n 1 --grep=0          | 20       | 2
+        mixed --from=2024-05-01T01:00Z -n 2                   | 2 20     | 2
+        mixed --from=2024-05-01T01:00Z -n 9                   | 2 20 21 30 40 | 1
+        mixed --newest -n 3                                   | 40 30 21 | 2
+        mixed --newest -n 1 --to=2024-05-02T07:00Z            | 30       | 2
+        mixed -n 1                                            | 20       | 1
+        hours --from=2024-05-01T00:30Z -n 1                   | 1        | 2
+        hours --from=2024-05-01T01:00Z -n 1                   | 1        | 1
+        hours --newest -n 2                                   | 47 46    | 2
+        states --newest -n 1 --key=k                          | 2        | 1
+        states --newest -n 2                                  | 2 30     | 1
         """)
-    void firstRecordFromATimeWarnsIfALaterOffsetIsNearerToIt(String words, String values, int requests, boolean warns)
-            throws IOException {
+    void limitTakesTheFirstOrNewestRecordsByTimestamp(String words, String values, int requests) throws IOException {
         try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
             AtomicInteger reads = new AtomicInteger();
             proxy.refuse(500, request -> request.contains("/records") && reads.incrementAndGet() < 0);
@@ -97,12 +104,7 @@ class TypedRangesIT {
             assertThat(result.status()).isZero();
             assertThat(result.out().lines()).containsExactly(values.split(" ", -1));
             assertThat(reads).hasValue(requests);
-            if (warns) {
-                assertThat(result.err())
-                        .contains("partition 0 is not sorted by time: offset 1", "2024-05-01T02:00:00Z");
-            } else {
-                assertThat(result.err()).isEmpty();
-            }
+            assertThat(result.err()).isEmpty();
         }
     }
 
@@ -130,7 +132,7 @@ class TypedRangesIT {
         load other local.csv --dry-run --zone Europe/Berlin        | 0
         load other zoned.csv --dry-run                             | 0
         """)
-    void rulesInTzWarnOnceIfTheCommandNeedsTheZone(String command, int warnings, @TempDir Path directory)
+    void rulesInTzAreRefusedIfTheCommandNeedsTheZone(String command, int status, @TempDir Path directory)
             throws IOException, InterruptedException {
         Files.writeString(directory.resolve("local.csv"), "time,n\n2024-05-01 16:00,1\n");
         Files.writeString(directory.resolve("zoned.csv"), "time,n\n2024-05-01T16:00Z,1\n");
@@ -138,9 +140,24 @@ class TypedRangesIT {
         CommandResult result = CommandProcess.run(
                 directory, SERVER.url().toString(), "TZ=CET-1CEST,M3.5.0,M10.5.0/3 tidemark " + command);
 
-        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.status()).as(result.err()).isEqualTo(status);
         assertThat(result.err().lines().filter(line -> line.contains("TZ") && line.contains("--zone")))
-                .hasSize(warnings);
+                .hasSize(status);
+    }
+
+    @ParameterizedTest
+    @Exhaustive
+    @ValueSource(strings = {"Europe/Berln", "CET-1CEST", "Etc/GMT+15"})
+    void tzThatJavaWouldMisreadStoresNothing(String zone, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        CommandResult result = CommandProcess.run(
+                directory,
+                SERVER.url().toString(),
+                "TZ=" + zone + " tidemark write unwritten a --time '2024-05-01 16:00'");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("TZ is " + zone, "--zone");
+        assertThat(run("topics describe unwritten").status()).isEqualTo(1);
     }
 
     @ParameterizedTest
@@ -152,7 +169,7 @@ class TypedRangesIT {
         UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to now                        |
         UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to 2024-05-02 --zone UTC      |
         Europe/Oslo  | --from 2024-01-01 --to 2024-05-01T10:00+02:00                        |
-        Europe/Berln | --from 2024-05-01                                                    | TZ is Europe/Berln
+        JST-9        | --from 2024-05-01                                                    |
         UTC0         | --from 2024-05-01                                                    |
         GMT          | --from 2024-05-01                                                    |
         """)

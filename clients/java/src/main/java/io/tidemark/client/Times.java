@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 
 /** Times and durations as people write them. */
 final class Times {
-    /** The API takes a smaller number for seconds, and refuses it. */
-    private static final long FIRST_CLEAR_MS = 100_000_000_000L;
+    /** The API takes a smaller number for seconds, or for the digits of a date, and refuses it. */
+    private static final long FIRST_CLEAR_MS = 300_000_000_000L;
 
     private static final Map<String, Long> UNITS = Map.of(
             "ms|milliseconds?", 1L,

@@ -13,7 +13,6 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.RestResourcePathAndName;
-import io.tidemark.api.json.TimestampParser;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.server.groups.GroupLagReader.Lag;
 import io.tidemark.server.kafka.admin.AuthorizedOperations;
@@ -180,9 +179,7 @@ public final class ConsumerGroupHttpApi {
         Map<TopicPartition, Long> moved = reset.apply(admin, tidemark, id(request));
         request.describeChange(change.withPairs(
                 "offsets", moved.entrySet(), each -> each.getKey().partition(), Map.Entry::getValue));
-        ObjectNode json = offsets(id(request), moved);
-        TimestampParser.doubtInField(body, "timestamp").ifPresent(doubt -> json.put("warning", doubt));
-        return json;
+        return offsets(id(request), moved);
     }
 
     private RestResourcePathAndName resource(String groupId) {

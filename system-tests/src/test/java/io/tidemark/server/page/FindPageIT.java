@@ -41,8 +41,8 @@ class FindPageIT extends PageWithLogins {
 
         user.fill("Search", search.typed());
 
-        if (!search.warning().isEmpty()) {
-            user.sees(STATUS, search.warning());
+        if (!search.refusal().isEmpty()) {
+            user.sees(STATUS, search.refusal());
             seesOffsets("");
             return;
         }
@@ -403,7 +403,7 @@ class FindPageIT extends PageWithLogins {
         open(ADMIN, "topics/paid?search=amount%3E750");
         user.sees(CAPTION, "1 matching record (3 more could not be compared)");
         user.sees(STATUS, "1 matching record (3 more could not be compared)");
-        user.sees(".uncompared", "such as \"n/a\" in amount");
+        user.sees(".uncompared", "such as \"800,50\" in amount");
         user.looksAt("uncompared");
 
         browser.run(

@@ -83,7 +83,6 @@ class LargeSearchPageIT extends PageWithLogins {
                         "--url=" + secure.server().url(),
                         "--user=" + ADMIN,
                         "--grep=" + text,
-                        "--grep-in=all",
                         "--newest",
                         "--",
                         topic);

@@ -202,7 +202,9 @@ final class SplitMerge<R extends PlacedRecord> {
         if (page.has("uncompared")) {
             long count = fields.at("/uncompared/count").asLong()
                     + page.at("/uncompared/count").asLong();
-            fields.putIfAbsent("uncompared", page.path("uncompared").deepCopy());
+            if (!fields.has("uncompared") || page.path("uncompared").has("needs_decimal_mark")) {
+                fields.set("uncompared", page.path("uncompared").deepCopy());
+            }
             fields.withObjectProperty("uncompared").put("count", count);
         }
     }
