@@ -23,7 +23,7 @@ import java.util.Optional;
  * {@code next_offset} tells the client where to continue. Not thread-safe.
  */
 public final class FetchedRecordsJson {
-    /** The rest is for the offsets at the top of the response, and for a warning. */
+    /** The rest is for the offsets at the top of the response. */
     private static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - 1_000;
 
     private static final Bytes DATA = Bytes.utf8(",\"data\":[");

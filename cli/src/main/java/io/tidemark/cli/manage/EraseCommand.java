@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -132,10 +131,6 @@ public final class EraseCommand implements Runnable {
     private Bytes key() {
         if (text.isPresent() == base64.isPresent()) {
             throw new ParameterException(spec.commandLine(), "give either --key or --key-base64");
-        }
-        if (Stream.of("--key", "--key-base64")
-                .anyMatch(name -> spec.findOption(name).originalStringValues().size() > 1)) {
-            throw new ParameterException(spec.commandLine(), "erase takes one key. Run it once for each");
         }
         try {
             return text.map(Bytes::utf8)

@@ -138,7 +138,7 @@ final class RangePrinter {
                                     records,
                                     records.size() == page.records().size(),
                                     pages.passed(),
-                                    sink::test);
+                                    this::print);
                 } else {
                     goesOn &= sink.test(records);
                 }
