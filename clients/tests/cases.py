@@ -829,14 +829,22 @@ class Amounts(Case):
     def search(self, **more: str) -> dict[str, object]:
         return {"filters": [{"value": [{"compare": [">", 750]}]}], **more}
 
-    def test_uncompared_records_give_one_warning_that_offers_the_mark(self):
+    def test_values_that_are_no_numbers_give_one_warning(self):
+        self.create()
+        self.write("n/a", "900", "none", "")
+
+        self.assertRegex(self.warnings("read", query=self.search()), "2 so far.*n/a")
+        self.assertEqual(self.warnings("read", query=self.search()), "")
+
+    def test_read_fails_if_the_api_says_that_a_decimal_mark_would_decide(self):
         self.create()
         self.write("800,50", "900", "1.200,00", "")
+        uncompared = {"count": 1, "needs_decimal_mark": True, "example": {"field": "value", "value": "800,50"}}
+        self.proxy.fate = first((200, {"kind": "KafkaRecordPage", "data": [], "uncompared": uncompared}, {}))
 
+        self.fails("(?i)800,50.*Add decimal_?mark", "read", query=self.search())
         self.assertEqual(self.warnings("read", query=self.search(decimal_mark="comma")), "")
         self.assertEqual(self.texts(query=self.search(decimal_mark="comma")), ["800,50", "900", "1.200,00"])
-        self.assertRegex(self.warnings("read", query=self.search()), "(?i)2 so far.*800,50.*decimal_?mark")
-        self.assertEqual(self.warnings("read", query=self.search()), "")
 
 
 class Reading(Case):

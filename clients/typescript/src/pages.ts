@@ -13,7 +13,7 @@ export interface Page extends Progress {
   retry_after_ms?: number;
   lost?: { partition_id: number; from_offset: number; to_offset: number }[];
   held_back?: { partition_id: number; offsets: number; may_be_in_range: boolean }[];
-  uncompared?: { count: number; example: { field: string; value: string; expected: string } };
+  uncompared?: { count: number; needs_decimal_mark?: boolean; example: { field: string; value: string } };
 }
 
 export const heldBackOf = ({ held_back: held = [] }: Page): Map<number, number> =>

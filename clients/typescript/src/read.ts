@@ -145,7 +145,7 @@ export class Reader<V> {
       const [first, end] = [Math.max(from, unseenFrom(start, partition)), Math.min(to, unseenTo(start, partition))];
       this.#lose(partition, first, end, "were deleted before the read reached them");
     }
-    warnOfUncompared(start, page);
+    checkUncompared(start, page);
     if (page.end_offsets) {
       this.#heldBack = heldBackOf(page);
     }
@@ -195,14 +195,19 @@ export class Reader<V> {
   }
 }
 
-function warnOfUncompared({ topic, query }: Cursor, { uncompared }: Page): void {
+function checkUncompared({ topic, query }: Cursor, { uncompared }: Page): void {
   if (!uncompared) return;
   const { count, example } = uncompared;
   const mark = query.decimal_mark as string | undefined;
   const search = `on ${example.field}` + (mark ? ` with a decimal ${mark}` : "");
-  const offer = ' For numbers such as 1,200 add decimalMark: "point", and for 800,50 "comma".';
+  if (uncompared.needs_decimal_mark) {
+    throw new TidemarkError(
+      `Whether ${toJson(example.value)} in ${example.field} matches depends on the decimal mark.` +
+        ' Add decimalMark: "point" for numbers such as 1,200.5, or "comma" for 1.200,5.',
+    );
+  }
   warnOnce(
     `In ${topic}, the filters ${search} leave out records whose value could not be compared`,
-    `: ${count} so far, such as ${toJson(example.value)}.` + (example.expected === "number" && !mark ? offer : ""),
+    `: ${count} so far, such as ${toJson(example.value)}.`,
   );
 }

@@ -143,7 +143,7 @@ class Records(Iterator[TopicRecord]):
             start, end = self._start.unseen(lost["partition_id"], lost["from_offset"], lost["to_offset"])
             self._lose(lost["partition_id"], start, end, "were deleted before the read reached them")
         if "uncompared" in self._page:
-            _warn_of_uncompared(self._start, self._page["uncompared"])
+            _check_uncompared(self._start, self._page["uncompared"])
         if "end_offsets" in self._page:
             self._held_back = held_back_of(self._page)
         self._witness.see(self._page)
@@ -198,12 +198,15 @@ class Records(Iterator[TopicRecord]):
             self._on_lost(lost)
 
 
-def _warn_of_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
+def _check_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
     example, mark = uncompared["example"], start.query.get("decimal_mark")
     search = f"on {example['field']}" + (f" with a decimal {mark}" if mark else "")
-    offer = ' For numbers such as 1,200 add decimal_mark="point", and for 800,50 "comma".'
+    if uncompared.get("needs_decimal_mark"):
+        raise TidemarkError(
+            f"Whether {example['value']!r} in {example['field']} matches depends on the decimal mark."
+            ' Add decimal_mark="point" for numbers such as 1,200.5, or "comma" for 1.200,5.'
+        )
     warn_once(
         f"In {start.topic}, the filters {search} leave out records whose value could not be compared",
-        f": {uncompared['count']} so far, such as {example['value']!r}."
-        + (offer if example["expected"] == "number" and not mark else ""),
+        f": {uncompared['count']} so far, such as {example['value']!r}.",
     )

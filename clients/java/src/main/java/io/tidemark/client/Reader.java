@@ -171,7 +171,13 @@ final class Reader implements Iterator<TopicRecord> {
             long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
-        Warnings.ifUncompared(start, fetched.progress().path("uncompared"));
+        JsonNode uncompared = fetched.progress().path("uncompared");
+        if (uncompared.has("needs_decimal_mark")) {
+            throw new TidemarkException("Whether " + uncompared.at("/example/value") + " in "
+                    + uncompared.at("/example/field").asText() + " matches depends on the decimal mark."
+                    + " Add decimalMark(\"point\") for numbers such as 1,200.5, or \"comma\" for 1.200,5.");
+        }
+        Warnings.ifUncompared(start, uncompared);
         if (fetched.progress().has("end_offsets")) {
             heldBack = fetched.heldBack();
         }

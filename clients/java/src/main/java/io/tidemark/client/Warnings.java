@@ -31,12 +31,10 @@ final class Warnings {
         String mark = start.query().path("decimal_mark").asText("");
         String search = "In " + start.topic() + ", the filters on "
                 + example.path("field").asText() + (mark.isEmpty() ? "" : " with a decimal " + mark);
-        String offer = " For numbers such as 1,200 add decimalMark(\"point\"), and for 800,50 \"comma\".";
         once(
                 search,
                 search + " leave out records whose value could not be compared: " + uncompared.path("count")
-                        + " so far, such as " + example.path("value") + "."
-                        + (mark.isEmpty() && example.path("expected").asText().equals("number") ? offer : ""));
+                        + " so far, such as " + example.path("value") + ".");
     }
 
     static void ifOfOtherTopic(TopicRecord letter, String topic, String group) {
