@@ -73,7 +73,6 @@ public final class ServerRegistry {
                     port,
                     incarnationId,
                     heartbeats,
-                    /* rejoins= */ true,
                     identity.map(Identity::login),
                     identity.map(Identity::certificate),
                     rack);

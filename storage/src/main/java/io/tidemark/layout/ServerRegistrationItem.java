@@ -17,7 +17,6 @@ import java.util.Optional;
  * @param host where clients reach the server
  * @param incarnationId identifies the running server process. After a restart, the server writes a new value.
  * @param heartbeats a counter. The server adds 1 every few seconds. If the counter stops, the server has crashed.
- * @param rejoins whether the server registers again if this item is deleted. Only release 0.11.0 asks.
  * @param login the SCRAM credential with which the process logs in to other servers; empty without TLS
  * @param certificate the SHA-256 hash of the certificate that the server presents; empty without TLS
  * @param rack the zone of the server. Earlier releases neither write nor read it.
@@ -28,7 +27,6 @@ public record ServerRegistrationItem(
         int port,
         String incarnationId,
         long heartbeats,
-        boolean rejoins,
         Optional<String> login,
         Optional<String> certificate,
         Optional<String> rack) {
@@ -39,7 +37,6 @@ public record ServerRegistrationItem(
     private static final String PORT = "port";
     private static final AttributePath INCARNATION_ID = AttributePath.of("start");
     private static final AttributePath HEARTBEATS = AttributePath.of("beats");
-    private static final String REJOINS = "rejoins";
     private static final AttributePath LOGIN = AttributePath.of("login");
     private static final AttributePath CERTIFICATE = AttributePath.of("cert");
     private static final AttributePath RACK = AttributePath.of("rack");
@@ -83,10 +80,9 @@ public record ServerRegistrationItem(
                 .set(HOST, ItemValue.of(host))
                 .set(PORT, ItemValue.of(port))
                 .set(INCARNATION_ID, ItemValue.of(incarnationId))
-                .set(HEARTBEATS, ItemValue.of(heartbeats));
-        if (rejoins) {
-            item.set(REJOINS, ItemValue.of(1));
-        }
+                .set(HEARTBEATS, ItemValue.of(heartbeats))
+                // Tells a server of 0.11.0 that this one registers again if its item is deleted.
+                .set("rejoins", ItemValue.of(1));
         login.ifPresent(credential -> item.set(LOGIN, ItemValue.of(credential)));
         certificate.ifPresent(hash -> item.set(CERTIFICATE, ItemValue.of(hash)));
         rack.ifPresent(name -> item.set(RACK, ItemValue.of(name)));
@@ -101,7 +97,6 @@ public record ServerRegistrationItem(
                 (int) attributes.number(PORT),
                 attributes.text(INCARNATION_ID.attribute()),
                 attributes.number(HEARTBEATS),
-                item.attribute(REJOINS).isPresent(),
                 attributes.optionalText(LOGIN),
                 attributes.optionalText(CERTIFICATE),
                 attributes.optionalText(RACK));

@@ -51,7 +51,7 @@ public final class StoreLayout {
             return;
         }
         if (named.isPresent() || hasTopics(items)) {
-            LOG.info(
+            LOG.warn(
                     "raising the layout of the stored data, which releases before 0.8.0 then refuse, layout={}",
                     NEWEST);
             restartSweep(items);

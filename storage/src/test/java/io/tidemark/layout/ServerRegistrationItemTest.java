@@ -28,6 +28,6 @@ final class ServerRegistrationItemTest {
 
     private static ServerRegistrationItem server(Optional<String> rack) {
         return new ServerRegistrationItem(
-                2, "10.0.0.5", 9092, "process", 7, true, Optional.empty(), Optional.empty(), rack);
+                2, "10.0.0.5", 9092, "process", 7, Optional.empty(), Optional.empty(), rack);
     }
 }
