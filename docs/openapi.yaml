@@ -564,6 +564,8 @@ paths:
         - $ref: "#/components/parameters/search_in"
         - $ref: "#/components/parameters/range_key"
         - $ref: "#/components/parameters/range_exact_key"
+        - $ref: "#/components/parameters/where"
+        - $ref: "#/components/parameters/where_ignore_case"
         - $ref: "#/components/parameters/range_filters"
         - $ref: "#/components/parameters/decimal_mark"
         - name: max_wait_ms
@@ -662,6 +664,8 @@ paths:
         - $ref: "#/components/parameters/range_contains"
         - $ref: "#/components/parameters/range_key"
         - $ref: "#/components/parameters/range_exact_key"
+        - $ref: "#/components/parameters/where"
+        - $ref: "#/components/parameters/where_ignore_case"
         - $ref: "#/components/parameters/range_filters"
         - $ref: "#/components/parameters/decimal_mark"
         - name: page_token
@@ -3031,6 +3035,18 @@ components:
       in: query
       description: Only records whose stored key has exactly these bytes, at most 16 KiB, in base64. An empty value means the empty key.
       schema: {type: string}
+    where:
+      name: where
+      in: query
+      description: |
+        Only records that meet these conditions, as the command `read --where` takes them. A bare `+` is a space.
+      schema: {type: string, maxLength: 4096}
+      example: city=Oslo and sum>100
+    where_ignore_case:
+      name: where_ignore_case
+      in: query
+      description: whether `=` in `where` takes capital and small letters as equal. It goes neither with `!=` nor with `key=`.
+      schema: {type: boolean, default: false}
     range_filters:
       name: filters
       in: query
@@ -5324,6 +5340,8 @@ components:
           $ref: "#/components/schemas/Format"
         key: {type: [string, "null"]}
         exact_key: {type: [string, "null"]}
+        where: {type: [string, "null"]}
+        where_ignore_case: {type: [boolean, "null"]}
         filters:
           description: an array of up to 10 patterns, or its JSON text
         decimal_mark: {type: [string, "null"], enum: [point, comma, null]}

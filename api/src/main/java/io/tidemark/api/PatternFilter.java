@@ -1,11 +1,13 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.search.Condition;
 import io.tidemark.api.search.DecimalMark;
 import io.tidemark.api.search.EventFilter;
+import io.tidemark.api.search.Where;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.range.Uncompared;
 import io.tidemark.record.StoredRecord;
@@ -26,19 +28,51 @@ final class PatternFilter implements RecordFilter {
 
     /** Returns empty without a pattern. */
     static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
-        DecimalMark mark = parameters
-                .choice("decimal_mark", Map.of("point", DecimalMark.POINT, "comma", DecimalMark.COMMA))
-                .orElse(DecimalMark.UNNAMED);
-        String text = parameters.formText("filters").orElse("[]");
-        JsonNode list = StrictJsonMapper.isJson(text, 0) ? StrictJsonMapper.read(text) : StrictJsonMapper.object();
-        if (!list.isArray()) {
-            throw parameters.invalid(
-                    "filters", "is not a list of patterns in JSON, such as [{\"value\":{\"city\":[\"Oslo\"]}}]");
-        }
+        DecimalMark mark = mark(parameters);
+        ArrayNode list = patterns(parameters);
         return list.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new PatternFilter(
                         list.valueStream().map(StrictJsonMapper::text).toList(), mark, schemas));
+    }
+
+    /** Returns the parameters with {@code key} and {@code filters} in the place of {@code where}. */
+    static QueryParameters withoutWhere(QueryParameters parameters) {
+        boolean ignoresCase = parameters.flag("where_ignore_case");
+        Optional<String> typed = parameters.formText("where");
+        if (typed.isEmpty()) {
+            if (ignoresCase) {
+                throw parameters.invalid("where_ignore_case", "needs where. For search, use ignore_case");
+            }
+            return parameters;
+        }
+        try {
+            Where where = new Where(
+                    List.of(Condition.parse(typed.get())),
+                    ignoresCase,
+                    parameters.formText("key"),
+                    patterns(parameters));
+            where.check(mark(parameters) == DecimalMark.COMMA);
+            QueryParameters filtered = parameters.with("filters", StrictJsonMapper.text(where.patterns()));
+            return where.key().map(key -> filtered.with("key", key)).orElse(filtered);
+        } catch (IllegalArgumentException e) {
+            throw parameters.invalid("where", "is wrong: " + e.getMessage());
+        }
+    }
+
+    static DecimalMark mark(QueryParameters parameters) {
+        return parameters
+                .choice("decimal_mark", Map.of("point", DecimalMark.POINT, "comma", DecimalMark.COMMA))
+                .orElse(DecimalMark.UNNAMED);
+    }
+
+    private static ArrayNode patterns(QueryParameters parameters) {
+        String text = parameters.formText("filters").orElse("[]");
+        if (StrictJsonMapper.isJson(text, 0) && StrictJsonMapper.read(text) instanceof ArrayNode list) {
+            return list;
+        }
+        throw parameters.invalid(
+                "filters", "is not a list of patterns in JSON, such as [{\"value\":{\"city\":[\"Oslo\"]}}]");
     }
 
     @Override

@@ -96,7 +96,7 @@ final class TimeRangeRoutes {
 
     /** An empty key is a key. To take it for none would answer with the records of all keys. */
     private static QueryParameters filled(QueryParameters parameters) {
-        return parameters.withoutEmptyValues(/* except...= */ "key", "exact_key");
+        return PatternFilter.withoutWhere(parameters.withoutEmptyValues(/* except...= */ "key", "exact_key"));
     }
 
     private static QueryParameters parametersInBody(ApiRequest request) {

@@ -91,6 +91,15 @@ public final class QueryParameters {
         return filled;
     }
 
+    /** Returns a copy in which one parameter has this value. */
+    public QueryParameters with(String name, String value) {
+        QueryParameters copy = new QueryParameters(noun, new TreeMap<>(values));
+        copy.values.put(name, value);
+        copy.spaced.putAll(spaced);
+        copy.spaced.remove(name);
+        return copy;
+    }
+
     /** Returns the error for a parameter; {@code reason} is the rest of the sentence after its name. */
     public HttpErrorException invalid(String name, String reason) {
         return HttpErrorException.badRequest("The " + noun + " " + name + " " + reason + ".");

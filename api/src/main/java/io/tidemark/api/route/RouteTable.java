@@ -84,6 +84,8 @@ public final class RouteTable {
             "ignore_case",
             "key",
             "exact_key",
+            "where",
+            "where_ignore_case",
             "filters",
             "decimal_mark",
             "limit",

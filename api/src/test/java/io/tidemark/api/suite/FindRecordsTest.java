@@ -66,6 +66,14 @@ abstract class FindRecordsTest {
         exact_key=                          | 60
         key=o+1&partition=0                 | 10
         key=o+1&search=sum&from=11          | 40
+        where=city=Oslo                     | 10 40
+        where=city=Oslo+and+sum%3E5         | 40
+        where=city=Bergen+or+sum=5          | 10 20
+        where=note=order%2Bpaid             | 20
+        where=key=o+1+and+sum=9             | 40
+        where=key=o+1&key=o%2B1             | ``
+        where=city=OSLO&where_ignore_case=true | 10 40
+        where=city=Oslo&filters=%5B%7B"value":%7B"sum":%5B5,7%5D%7D%7D%5D | 10
         filters=%5B%5D&to=30                | 10 20
         to=1970-01-01T01:00:00.020+01:00    | 10
         """)
@@ -194,6 +202,27 @@ abstract class FindRecordsTest {
         assertThat(read(query + ",'decimal_mark':'comma','page_token':" + token + "}")
                         .text())
                 .contains("is for another query");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {'where':'Oslo'}                                | where is wrong: Oslo is not a condition
+        {'where':'a=1 && b=2'}                          | between conditions
+        {'where':'a=1 or key=2'}                        | key= cannot be in an alternative
+        {'where':'a!=b','where_ignore_case':true}       | goes neither with != nor with key=
+        {'where_ignore_case':true}                      | where_ignore_case needs where
+        {'where':'a>1.200','decimal_mark':'comma'}      | a point is always the decimal mark
+        """)
+    void unclearConditionIsRefused(String body, String reason) {
+        assertThat(read(body).status()).isEqualTo(400);
+        assertThat(read(body).text()).contains(reason);
+    }
+
+    @Test
+    void conditionsThatWouldMakeHugePatternsAreRefused() {
+        assertThat(read("{'where':'" + "a>1 and a<9 and ".repeat(200) + "b=1'}").text())
+                .contains("too many conditions");
+        assertThat(read("{'where':'a=" + "x".repeat(5_000) + "'}").text()).contains("can have 4096 characters");
     }
 
     @Test

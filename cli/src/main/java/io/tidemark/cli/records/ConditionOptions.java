@@ -3,7 +3,8 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.search.EventFilter;
+import io.tidemark.api.search.Condition;
+import io.tidemark.api.search.Where;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,7 +71,8 @@ final class ConditionOptions {
             try {
                 return Condition.parse(text);
             } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
+                throw new TypeConversionException(
+                        e.getMessage() + (text.matches("[^=<>]*") ? ". --grep finds a text" : ""));
             }
         }
     }
@@ -91,19 +93,13 @@ final class ConditionOptions {
 
     /** Throws if the options do not go together. */
     void check() {
-        if (ignoresCase && conditions().anyMatch(Condition::needsCase)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--where-ignore-case goes neither with != nor with key=. Leave it out, and name each spelling; --key finds an exact key");
-        }
         if (ignoresCase && where.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--where-ignore-case needs --where. For --grep, use -i");
         }
-        if (decimalMark.equals(Optional.of(Mark.COMMA))
-                && conditions().anyMatch(condition -> condition.typed().matches("-?[1-9]\\d{0,2}\\.\\d{3}"))) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "in a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000");
+        try {
+            together().check(decimalMark.equals(Optional.of(Mark.COMMA)));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage());
         }
     }
 
@@ -120,55 +116,19 @@ final class ConditionOptions {
         return parameters;
     }
 
-    /** As on the web page, the condition {@code key=…} stands for {@code --key}. */
     Optional<String> key() {
-        return key.or(() -> keyCondition().map(Condition::text));
-    }
-
-    private Optional<Condition> keyCondition() {
-        return conditions()
-                .filter(condition -> key.isEmpty() && condition.isKey())
-                .findFirst();
+        return together().key();
     }
 
     Stream<Condition> conditions() {
-        return where.stream().flatMap(option -> option.alternatives().stream()).flatMap(List::stream);
+        return together().conditions();
     }
 
     ArrayNode patterns() {
-        List<Condition> common = new ArrayList<>();
-        where.stream()
-                .filter(option -> option.alternatives().size() == 1)
-                .forEach(option -> common.addAll(option.alternatives().get(0)));
-        keyCondition().ifPresent(common::remove);
-        ArrayNode all = filters.patterns();
-        for (Condition.AnyOf option : where) {
-            all = option.alternatives().size() == 1 ? all : anyOf(option.alternatives(), common, all);
-        }
-        return allOf(common, all);
+        return together().patterns();
     }
 
-    /** A pattern has only one {@code $or}, so each alternative repeats the filters that must match too. */
-    private ArrayNode anyOf(List<List<Condition>> alternatives, List<Condition> common, ArrayNode inner) {
-        if ((long) StrictJsonMapper.text(inner).length() * alternatives.size() > EventFilter.MAX_CHARS) {
-            throw new ParameterException(
-                    spec.commandLine(), "the alternatives have too many combinations for one search. Use fewer");
-        }
-        ArrayNode patterns = JsonNodeFactory.instance.arrayNode();
-        ArrayNode any = patterns.addObject().putArray("$or");
-        for (List<Condition> own : alternatives) {
-            Stream<Condition> bounds =
-                    common.stream().filter(bound -> own.stream().anyMatch(bound::isOpposite));
-            any.addAll(allOf(Stream.concat(own.stream(), bounds).toList(), inner));
-        }
-        return patterns;
-    }
-
-    private ArrayNode allOf(List<Condition> conditions, ArrayNode inner) {
-        ArrayNode all = inner;
-        for (Condition condition : conditions) {
-            all = condition.and(all, conditions, ignoresCase);
-        }
-        return all;
+    private Where together() {
+        return new Where(where, ignoresCase, key, filters.patterns());
     }
 }

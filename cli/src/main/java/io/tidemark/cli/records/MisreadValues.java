@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.search.Comparison;
+import io.tidemark.api.search.Condition;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

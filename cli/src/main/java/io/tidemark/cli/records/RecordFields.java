@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.search.Condition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
 import java.util.Locale;

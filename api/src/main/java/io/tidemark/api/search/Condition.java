@@ -1,4 +1,4 @@
-package io.tidemark.cli.records;
+package io.tidemark.api.search;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.search.Comparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,11 +13,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * A condition of {@code --where}, such as {@code user.id=7}. The web page reads the same ones, in conditions.js.
+ * A condition as users type it, such as {@code user.id=7}. The web page reads the same ones, in conditions.js.
  *
  * @param typed the value as the user has written it, with its quotes
  */
-record Condition(String path, String operator, String typed) {
+public record Condition(String path, String operator, String typed) {
     private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
     private static final String OPERATOR = "==|!=|<>|<=|>=|=|<|>";
 
@@ -38,14 +37,17 @@ record Condition(String path, String operator, String typed) {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /** The value of one option: alternatives with "or" between them. Each has conditions with "and" between them. */
-    record AnyOf(List<List<Condition>> alternatives, String typed) {}
+    public record AnyOf(List<List<Condition>> alternatives, String typed) {}
 
     /** @throws IllegalArgumentException if the text is no list of conditions; the message says what to write */
-    static AnyOf parse(String text) {
+    public static AnyOf parse(String text) {
+        if (text.length() > EventFilter.MAX_CHARS) {
+            throw new IllegalArgumentException("conditions can have " + EventFilter.MAX_CHARS + " characters");
+        }
         List<MatchResult> found = TYPED.matcher(text).results().toList();
         if (found.isEmpty()) {
-            throw new IllegalArgumentException(text + " is not a condition such as city=Oslo, city!=Oslo or"
-                    + " \"user.age>=18\". --grep finds a text");
+            throw new IllegalArgumentException(
+                    text + " is not a condition such as city=Oslo, city!=Oslo or" + " \"user.age>=18\"");
         }
         List<List<Condition>> alternatives = new ArrayList<>();
         alternatives.add(new ArrayList<>());
@@ -64,12 +66,12 @@ record Condition(String path, String operator, String typed) {
     private static void checkInAlternative(MatchResult typed) {
         if (of(typed).isKey()) {
             throw new IllegalArgumentException(
-                    "key= cannot be in an alternative. --key applies to all of them; for several keys, read once for each");
+                    "key= cannot be in an alternative. For several keys, read once for each");
         }
         if (typed.group(1).replaceAll("\\([^()]*\\)", "").contains("(")
                 && !typed.group(1).startsWith("\"")) {
             throw new IllegalArgumentException(
-                    "conditions have no parentheses. \"and\" binds tighter than \"or\", and a second --where applies to all alternatives");
+                    "conditions have no parentheses. \"and\" binds tighter than \"or\": write a=1 and c=3 or b=2 and c=3");
         }
     }
 
@@ -102,23 +104,23 @@ record Condition(String path, String operator, String typed) {
         return condition;
     }
 
-    static String textOf(String typed) {
+    public static String textOf(String typed) {
         return typed.startsWith("\"") && StrictJsonMapper.isJson(typed, 0)
                 ? StrictJsonMapper.read(typed).asText()
                 : typed;
     }
 
     /** Returns the value without its quotes. */
-    String text() {
+    public String text() {
         return textOf(typed);
     }
 
-    boolean isKey() {
+    public boolean isKey() {
         return path.equals("key") && operator.equals("=");
     }
 
     /** The filters have no operator for {@code !=} in any case, and a key is found by its bytes. */
-    boolean needsCase() {
+    public boolean needsCase() {
         return isKey() || operator.equals("!=");
     }
 
@@ -128,7 +130,7 @@ record Condition(String path, String operator, String typed) {
     }
 
     /** Beside JSON, this takes {@code True} and {@code .5}. */
-    JsonNode value() {
+    public JsonNode value() {
         String literal = typed.matches("(?i)true|false")
                 ? typed.toLowerCase(Locale.ROOT)
                 : typed.replaceFirst("(?<=^-?)\\.", "0.");
@@ -142,7 +144,7 @@ record Condition(String path, String operator, String typed) {
     }
 
     /** Returns whether this asks for a text that has only one spelling, unlike a number or a time. */
-    boolean equalsText() {
+    public boolean equalsText() {
         return operator.equals("=") && value().isTextual() && !Comparison.isTime(value().asText());
     }
 
@@ -180,31 +182,31 @@ record Condition(String path, String operator, String typed) {
     }
 
     /** A path leads into the value, unless it begins with another part of the record. */
-    static String fullPath(String path) {
+    public static String fullPath(String path) {
         return path.matches("(?s)key|value|(key|value|headers)\\..+") ? path : "value." + path;
     }
 
     /** Returns the shortest name for a full path. */
-    static String nameOf(String path) {
+    public static String nameOf(String path) {
         return path.replaceFirst("^value\\.(?!(key|value)$|(key|value|headers)\\.)", "");
     }
 
-    static boolean needsQuotes(String name) {
+    public static boolean needsQuotes(String name) {
         return name.matches("(?is).*(\\s(and|or)\\s|[=!<>]).*");
     }
 
     /** Returns what to type for another condition on this field. */
-    String with(String otherOperator, String value) {
+    public String with(String otherOperator, String value) {
         return (needsQuotes(path) ? TextNode.valueOf(path).toString() : path) + otherOperator + value;
     }
 
-    static ObjectNode pattern(String path, ArrayNode allowed) {
+    public static ObjectNode pattern(String path, ArrayNode allowed) {
         String[] names = fullPath(path).split("\\.", 2);
         return NODES.objectNode()
                 .set(names[0], names.length == 1 ? allowed : NODES.objectNode().set(names[1], allowed));
     }
 
-    ArrayNode allowedText(boolean ignoresCase) {
+    public ArrayNode allowedText(boolean ignoresCase) {
         ArrayNode allowed = NODES.arrayNode().add(text());
         return ignoresCase ? inAnyCase(allowed) : allowed;
     }
