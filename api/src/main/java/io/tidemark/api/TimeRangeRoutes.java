@@ -109,8 +109,13 @@ final class TimeRangeRoutes {
     private static ApiReply atLevel(
             ApiRequest request, QueryParameters parameters, Function<RangeSelection, ApiReply> answer) {
         Optional<IsolationLevel> named = parameters.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS);
+        // Notes of loads hold tokens for their own topic. Each release must accept them, also after a way back.
+        boolean isNotes = request.topic().value().equals("tidemark-loads");
         try {
-            return answer.apply(selection(request, parameters, named.orElse(IsolationLevel.READ_COMMITTED)));
+            return answer.apply(selection(
+                    request,
+                    parameters,
+                    named.orElse(isNotes ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED)));
         } catch (HttpErrorException first) {
             if (named.isPresent() || !refusesToken(first)) {
                 throw first;

@@ -1,6 +1,7 @@
 package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.record.ErrorName;
 import io.tidemark.schemas.format.SchemaError;
 import java.util.function.Supplier;
 
@@ -41,6 +42,10 @@ public final class ApiRefusal extends CommandFailure {
     /** Returns whether the answer lacks Tidemark's error object, so that a gateway or a proxy has made it. */
     public boolean isFromGateway() {
         return errorCode == 0;
+    }
+
+    public boolean refusesPageToken() {
+        return body.path("error_name").asText().equals(ErrorName.PAGE_TOKEN_REFUSED.name());
     }
 
     /** Returns whether a registry has answered with this error. */

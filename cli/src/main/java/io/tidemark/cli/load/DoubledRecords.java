@@ -13,42 +13,55 @@ import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.schemas.record.RecordPart;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
- * Finds a new record of a file that the topic already has: one with the same time, key and value, at any offset. It
- * compares a chunk of the file with what the topic has in the times of that chunk. Used for one search.
+ * Finds a new record of a file that the topic already has: one with the same time, key, value and headers, at any offset.
+ * It compares a chunk of the file with what the topic has in the times of that chunk. Used for one search.
  */
 final class DoubledRecords {
-    /** The hashes of so many records need about 40 MB. */
+    /** The hashes of so many records need about 50 MB. */
     static final int CHUNK_RECORDS = 200_000;
+
+    /** The API takes a time as text up to here. As a number, it refuses some of the 1970s. */
+    private static final long LAST_BOUND_MS =
+            Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
     private final ApiClient api;
     private final TargetTopic topic;
-    private final Set<RecordPart> encoded;
+    private final UnaryOperator<NewRecord> asLoaded;
+    private final boolean comparesPartitions;
     private final int chunkRecords;
     private final Map<String, Long> newLines = new HashMap<>();
 
     /** A file can repeat a record. Each copy in its loaded beginning explains one copy in the topic. */
     private final Map<String, Integer> loadedCopies = new HashMap<>();
 
-    private LongSummaryStatistics times = new LongSummaryStatistics();
+    private final NavigableSet<Long> times = new TreeSet<>();
     private Optional<Long> found = Optional.empty();
 
-    /** @param encoded the parts that the load encodes anew. They are not compared, because their bytes can change. */
-    DoubledRecords(ApiClient api, TargetTopic topic, Set<RecordPart> encoded, int chunkRecords) {
+    /** @param asLoaded returns a record as this load would encode it */
+    DoubledRecords(
+            ApiClient api,
+            TargetTopic topic,
+            UnaryOperator<NewRecord> asLoaded,
+            boolean comparesPartitions,
+            int chunkRecords) {
         this.api = api;
         this.topic = topic;
-        this.encoded = encoded;
+        this.asLoaded = asLoaded;
+        this.comparesPartitions = comparesPartitions;
         this.chunkRecords = chunkRecords;
     }
 
@@ -90,10 +103,10 @@ final class DoubledRecords {
 
     private void add(InputRecord input, boolean isNew) {
         NewRecord record = input.record();
-        String hash = hash(record.timestampMs(), record.key(), record.value());
+        String hash = hash(input.exportedPartition().orElse(-1), record);
         if (isNew) {
             newLines.putIfAbsent(hash, input.line());
-            times.accept(record.timestampMs());
+            times.add(record.timestampMs());
         } else {
             loadedCopies.merge(hash, 1, Integer::sum);
         }
@@ -104,36 +117,42 @@ final class DoubledRecords {
 
     private void compareChunk() {
         if (!newLines.isEmpty()) {
-            found = search(times.getMin(), times.getMax(), stored -> {
-                String hash = hash(stored.timestampMs(), stored.key(), stored.value());
+            found = search(times.first(), times.last(), candidate -> {
+                StoredRecord stored = candidate.record();
+                if (!times.contains(stored.timestampMs())) {
+                    return Optional.empty();
+                }
+                String hash = hash(
+                        candidate.partition(),
+                        new NewRecord(stored.timestampMs(), stored.key(), stored.value(), stored.headers()));
                 return Optional.ofNullable(newLines.get(hash))
                         .filter(line -> loadedCopies.merge(hash, -1, Integer::sum) < 0);
             });
         }
         newLines.clear();
         loadedCopies.clear();
-        times = new LongSummaryStatistics();
+        times.clear();
     }
 
-    private String hash(long timeMs, Optional<Bytes> key, Optional<Bytes> value) {
-        RecordHashes hashes = new RecordHashes();
-        NewRecord compared = new NewRecord(
-                timeMs,
-                key.filter(any -> !encoded.contains(RecordPart.KEY)),
-                value.filter(any -> !encoded.contains(RecordPart.VALUE)),
-                List.of());
-        hashes.add(new InputRecord(0, compared, true));
+    private String hash(int partition, NewRecord record) {
+        RecordHashes hashes = new RecordHashes(comparesPartitions ? Integer.toString(partition) : "");
+        hashes.add(new InputRecord(0, asLoaded.apply(record), true));
         return hashes.all();
     }
 
     /** Returns the first result for a stored record of these times. An open transaction must hide none of them. */
-    private Optional<Long> search(long firstMs, long lastMs, Function<StoredRecord, Optional<Long>> match) {
+    private Optional<Long> search(long firstMs, long lastMs, Function<RangeRecord, Optional<Long>> match) {
         ObjectNode query = JsonNodeFactory.instance
                 .objectNode()
                 .put("isolation_level", "read_uncommitted")
                 .put("order", "partition")
-                .put("from", Math.max(0, firstMs))
-                .put("to", Math.max(0, lastMs) + 1);
+                .put(
+                        "from",
+                        Instant.ofEpochMilli(Math.max(0, Math.min(firstMs, LAST_BOUND_MS)))
+                                .toString());
+        if (lastMs < LAST_BOUND_MS) {
+            query.put("to", Instant.ofEpochMilli(Math.max(0, lastMs) + 1).toString());
+        }
         while (true) {
             ApiCall call = ApiCall.json("POST", ApiCall.topicPath(topic.name()) + "/records:read", query);
             BinaryRangePage page = BinaryRangePage.decode(
@@ -141,7 +160,6 @@ final class DoubledRecords {
                     .orElseThrow(() -> new CommandFailure("The answer is not a list of records."));
             Optional<Long> result = page.records().stream()
                     .filter(record -> !record.isAborted())
-                    .map(RangeRecord::record)
                     .flatMap(record -> match.apply(record).stream())
                     .findFirst();
             String token = api.parse(page.progress().toByteArray())

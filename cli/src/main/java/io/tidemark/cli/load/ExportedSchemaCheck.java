@@ -9,6 +9,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.RegistryClient;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.record.ClientDecoder;
 import io.tidemark.schemas.record.RecordPart;
@@ -59,8 +60,7 @@ final class ExportedSchemaCheck {
 
     private Optional<String> problem(String path, Function<ClientDecoder, Optional<Bytes>> decode, Bytes exported) {
         try {
-            Optional<ClientDecoder> decoder =
-                    Optional.ofNullable(decoders.get(path)).or(() -> download(path));
+            Optional<ClientDecoder> decoder = decoder(path);
             if (decoder.isEmpty()) {
                 return Optional.of("which this registry does not have.");
             }
@@ -74,7 +74,15 @@ final class ExportedSchemaCheck {
         }
     }
 
-    private Optional<ClientDecoder> download(String path) {
+    /** Returns the JSON of a part that has a schema of the registry. */
+    synchronized Optional<Bytes> decode(RecordPart part, NewRecord record) {
+        return ClientDecoder.schemaPath(part, record).flatMap(this::decoder).flatMap(own -> own.decode(part, record));
+    }
+
+    private Optional<ClientDecoder> decoder(String path) {
+        if (decoders.containsKey(path)) {
+            return Optional.of(decoders.get(path));
+        }
         RegistryClient client = registry.orElseGet(connect);
         registry = Optional.of(client);
         if (decoders.size() == MAX_CACHED_SCHEMAS) {

@@ -4,8 +4,14 @@ import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.SchemaStep;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.schemas.format.SchemaException;
+import io.tidemark.schemas.record.ClientDecoder;
+import io.tidemark.schemas.record.MisfitException;
 import io.tidemark.schemas.record.RecordPart;
+import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,7 +26,34 @@ final class FileSchemas implements SchemaStep {
     private long checkedLine;
 
     /** What all files of a command share. */
-    record OfCommand(Map<RecordPart, LoadSchemas> subjects, ExportedSchemaCheck check) {}
+    record OfCommand(Map<RecordPart, LoadSchemas> subjects, ExportedSchemaCheck check) {
+        /** Returns the record with the bytes that these schemas give it. A part that does not fit its schema stays as it is. */
+        NewRecord encode(NewRecord record, Map<RecordPart, FileEncoder.Choice> choices) {
+            return new NewRecord(
+                    record.timestampMs(),
+                    encode(RecordPart.KEY, record, choices),
+                    encode(RecordPart.VALUE, record, choices),
+                    withoutSchemaHeaders(record, choices.keySet()));
+        }
+
+        private Optional<Bytes> encode(RecordPart part, NewRecord record, Map<RecordPart, FileEncoder.Choice> choices) {
+            FileEncoder.Choice choice = choices.get(part);
+            LoadSchemas subject = subjects.get(part);
+            if (choice == null
+                    || subject == null
+                    || ClientDecoder.schemaPath(part, record)
+                            .equals(Optional.of("/schemas/ids/" + choice.schemaId()))) {
+                return part.of(record);
+            }
+            try {
+                return check.decode(part, record)
+                        .or(() -> part.of(record))
+                        .map(subject.encoder(choice.schemaId())::encode);
+            } catch (MisfitException | SchemaException e) {
+                return part.of(record);
+            }
+        }
+    }
 
     FileSchemas(OfCommand schemas, LoadHistory history, boolean again) {
         schemas.subjects().forEach((part, subject) -> encoders.put(part, new FileEncoder(subject, history, again)));
@@ -59,16 +92,20 @@ final class FileSchemas implements SchemaStep {
         if (encoders.isEmpty()) {
             return record;
         }
-        // A header that names the old schema would count more than the id in front of the new bytes.
         return new NewRecord(
                 record.timestampMs(),
                 encoded(RecordPart.KEY, record, decoded, refusal),
                 encoded(RecordPart.VALUE, record, decoded, refusal),
-                record.headers().stream()
-                        .filter(header -> encoders.keySet().stream()
-                                .noneMatch(part -> decoded.containsKey(part)
-                                        && header.name().equals(part.header())))
-                        .toList());
+                withoutSchemaHeaders(
+                        record,
+                        encoders.keySet().stream().filter(decoded::containsKey).toList()));
+    }
+
+    /** A header that names the old schema would count more than the id in front of the new bytes. */
+    private static List<RecordHeader> withoutSchemaHeaders(NewRecord record, Collection<RecordPart> parts) {
+        return record.headers().stream()
+                .filter(header -> parts.stream().noneMatch(part -> header.name().equals(part.header())))
+                .toList();
     }
 
     private Optional<Bytes> encoded(

@@ -161,12 +161,12 @@ public final class LoadCommand implements Callable<Integer> {
 
     private void load(ApiClient api, List<SourceFile> opened, FirstPass withoutHistory) {
         Report report = withoutHistory.report();
-        Optional<Loader> existing = TargetTopic.find(api, topicName).map(topic -> loader(api, topic, report));
+        Optional<Loader> existing = TargetTopic.find(api, topicName).map(topic -> loader(api, topic, withoutHistory));
         FirstPass firstPass = existing.map(
                         loader -> withoutHistory.with(loader.notes().history()))
                 .orElse(withoutHistory);
         List<CheckedFile> checked = checkAll(opened, firstPass);
-        Loader loader = existing.orElseGet(() -> loader(api, create(api, checked, report), report));
+        Loader loader = existing.orElseGet(() -> loader(api, create(api, checked, report), firstPass));
         List<Optional<Comparison>> plans = checked.stream()
                 .map(file -> Report.about(file.source().path(), () -> loader.plan(loader.identify(file))))
                 .toList();
@@ -270,10 +270,10 @@ public final class LoadCommand implements Callable<Integer> {
             return create(api, checkedSoFar(opened, firstPass), report);
         });
         if (opened.size() > 1 && input.start().isPresent()) {
-            loadUndated(loader(api, topic, report), opened, firstPass);
+            loadUndated(loader(api, topic, firstPass), opened, firstPass);
         }
         List<Loader> loaders =
-                files.stream().map(path -> loader(api, topic, report)).toList();
+                files.stream().map(path -> loader(api, topic, firstPass)).toList();
         requireKnownOrPresent(sources, loaders.get(0).notes().history());
         ExecutorService threads = Executors.newFixedThreadPool(files.size());
         try {
@@ -332,8 +332,9 @@ public final class LoadCommand implements Callable<Integer> {
         }
     }
 
-    private Loader loader(ApiClient api, TargetTopic topic, Report report) {
-        return new Loader(api, topic, again || hasSnapshots(), equalRows, partitioning(), pace, report);
+    private Loader loader(ApiClient api, TargetTopic topic, FirstPass pass) {
+        return new Loader(
+                api, topic, again || hasSnapshots(), equalRows, partitioning(), pass.schemas(), pace, pass.report());
     }
 
     private Partitioning partitioning() {

@@ -57,7 +57,15 @@ final class LoadNotes {
                         pageToken = summary.pageToken();
                     });
         }
-        readNew();
+        try {
+            readNew();
+        } catch (ApiRefusal e) {
+            if (!e.refusesPageToken()) {
+                throw e;
+            }
+            // A summary only saves reading, so a bad one must not stop all later loads.
+            readAll();
+        }
         summarizeIfDue((end - offsetOfSummary) / 10);
     }
 

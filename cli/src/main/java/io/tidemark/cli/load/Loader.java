@@ -28,6 +28,7 @@ final class Loader {
     private final boolean again;
     private final boolean hasNewRows;
     private final Partitioning partitioning;
+    private final FileSchemas.OfCommand schemas;
     private final DeletedRecords deleted;
     private final Pace pace;
     private final Report report;
@@ -76,6 +77,7 @@ final class Loader {
             boolean again,
             Optional<EqualRows> equalRows,
             Partitioning partitioning,
+            FileSchemas.OfCommand schemas,
             Pace pace,
             Report report) {
         this.equalRows = equalRows;
@@ -86,6 +88,7 @@ final class Loader {
         this.again = again;
         this.hasNewRows = equalRows.equals(Optional.of(EqualRows.NEW));
         this.partitioning = partitioning;
+        this.schemas = schemas;
         this.deleted = new DeletedRecords(api, topic);
         this.pace = pace;
         this.report = report;
@@ -310,8 +313,16 @@ final class Loader {
         if (again || !mayBeStored) {
             return Optional.empty();
         }
+        // After a load by key, a stored copy can be in any partition.
+        boolean keepsPartitions = partitioning == Partitioning.AS_EXPORTED
+                && history.parts().stream().allMatch(part -> part.producer().keepsPartitions());
         return DoubledRecords.findInFile(records, loaded, (loaded == 0 ? rest : file.summary()).stepsBack())
-                .or(() -> new DoubledRecords(api, topic, file.schemas().keySet(), DoubledRecords.CHUNK_RECORDS)
+                .or(() -> new DoubledRecords(
+                                api,
+                                topic,
+                                record -> schemas.encode(record, file.schemas()),
+                                keepsPartitions,
+                                DoubledRecords.CHUNK_RECORDS)
                         .find(records, loaded, rest));
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredBatch;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +43,12 @@ final class OlderCopy {
         partitionOfLast = part.producer().partitionOf(number, record);
         NewRecord content = record.record();
         expected.computeIfAbsent(partitionOfLast, partition -> new RecordHashes())
-                .add(withoutTime(content.key(), content.value()));
+                .add(withoutTime(content.key(), content.value(), content.headers()));
     }
 
     /** The hashes of the notes cover the times. Here they are left out, because a time can be that of the load. */
-    private static InputRecord withoutTime(Optional<Bytes> key, Optional<Bytes> value) {
-        return new InputRecord(0, new NewRecord(0, key, value, List.of()), false);
+    private static InputRecord withoutTime(Optional<Bytes> key, Optional<Bytes> value, List<RecordHeader> headers) {
+        return new InputRecord(0, new NewRecord(0, key, value, headers), false);
     }
 
     Verdict compare(ApiClient api, TargetTopic topic, boolean isPartFinished) {
@@ -88,7 +89,7 @@ final class OlderCopy {
             isThinned |= batch.get().recordCount() < batch.get().offsetCount();
             batch.get().records().stream()
                     .limit(count - stored.count())
-                    .forEach(record -> stored.add(withoutTime(record.key(), record.value())));
+                    .forEach(record -> stored.add(withoutTime(record.key(), record.value(), record.headers())));
         }
         return isThinned;
     }

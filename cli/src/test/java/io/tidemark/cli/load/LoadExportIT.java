@@ -1,6 +1,7 @@
 package io.tidemark.cli.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,13 +26,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loads what {@code read} has exported from another server. In JSON, ' stands for ". */
 @Exhaustive
@@ -297,6 +299,64 @@ final class LoadExportIT {
     }
 
     @Test
+    void recordsOfOneTimeThatAreEncodedAnewAreComparedByTheirContent() {
+        register(source, "payments", PAYMENT);
+        register(target, "payments", PAYMENT);
+        write(Stream.of(1, 2, 3)
+                .map(cents -> "{'value':{'subject':'payments','data':{'cents':" + cents + ",'account':7}}}")
+                .collect(joining()));
+        List<String> lines = read().lines().map(line -> line + "\n").toList();
+        target.overwrite("a", lines.get(0));
+        target.overwrite("b", lines.get(1));
+        target.overwrite("c", lines.get(2) + lines.get(1));
+
+        assertThat(target.load("a", "--subject=payments").err()).isEmpty();
+        assertThat(target.load("b", "--subject=payments").err()).isEmpty();
+        assertThat(target.load("c", "--subject=payments").err()).contains("already has the record of line 2");
+        register(target, "payments", PAYMENT.replace("}]", "},{'name':'shop','type':'int','default':0}]"));
+        assertThat(target.load("c", "--subject=payments").err()).contains("already has the record of line 2");
+        assertThat(target.records()).hasSize(2);
+    }
+
+    @Test
+    void otherHeadersOrAnotherKeptPartitionMakeAnotherRecord(@TempDir Path directory) {
+        LoadRig wide = new LoadRig(targetServer.url(), directory, 2);
+        String tea = exported(0, 5, "tea");
+        wide.overwrite("a", tea);
+        wide.overwrite("b", tea.replace("\"value\"", "\"headers\":[{\"name\":\"h\",\"value\":\"d2Vi\"}],\"value\""));
+        wide.overwrite("c", exported(0, 4, "jam") + tea.replace("_id\":0", "_id\":1"));
+        wide.overwrite("d", exported(1, 3, "rice") + tea.replace("_id\":0", "_id\":1"));
+
+        for (String name : List.of("a", "b", "c")) {
+            assertThat(wide.load(name, "--keep-partitions").err()).isEmpty();
+        }
+        assertThat(wide.load("d", "--keep-partitions").err()).contains("already has the record of line 2");
+        assertThat(wide.records()).hasSize(4);
+    }
+
+    @Test
+    void recordThatALoadHasMovedByItsKeyIsFoundInAnyPartition(@TempDir Path directory) {
+        LoadRig wide = new LoadRig(targetServer.url(), directory, 2);
+        wide.overwrite("a", exported(0, 5, "tea"));
+        wide.load("a");
+        int other = 1 - wide.records().get(0).path("partition_id").asInt();
+        wide.overwrite("b", exported(1, 4, "jam") + exported(0, 5, "tea").replace("_id\":0", "_id\":" + other));
+
+        assertThat(wide.load("b", "--keep-partitions").err()).contains("already has the record of line 2");
+    }
+
+    /** As numbers, the API takes these times for seconds, and for the digits of a date. */
+    @ParameterizedTest
+    @ValueSource(longs = {31_795_200_000L, 197_601_011_200L})
+    void recordsOfTheSeventiesAreLoadedAndFoundAgain(long time) {
+        target.overwrite("a", exported(0, time, "tea"));
+        target.overwrite("b", exported(1, time, "jam") + exported(0, time, "tea"));
+
+        assertThat(target.load("a").out()).contains("Wrote 1 record");
+        assertThat(target.load("b").err()).contains("already has the record of line 2");
+    }
+
+    @Test
     void logIsNotWrittenAgainAfterTheNotesWereDeleted() {
         target.append("a.log", "2024-03-09T08:15:00Z tea\n");
         target.load("a.log");
@@ -323,13 +383,27 @@ final class LoadExportIT {
             InputSummary.Builder summary = new InputSummary.Builder();
             records.forEach(summary);
 
-            assertThat(new DoubledRecords(source.api(), topic, Set.of(), 2)
+            assertThat(new DoubledRecords(source.api(), topic, record -> record, false, 2)
                             .find(
                                     sink -> records.forEach(record -> sink.accept(record.line(), record)),
                                     0,
                                     summary.build(InputFormat.JSONL, List.of(), List.of())))
                     .isEqualTo(Optional.of((long) line).filter(any -> any <= 8));
         }
+    }
+
+    @Test
+    void summaryWhoseTokenIsRefusedIsReplaced() {
+        target.append("a.log", "2024-03-09T08:15:00Z tea\n");
+        target.load("a.log");
+        target.age();
+        TargetTopic topic = TargetTopic.find(target.api(), target.topic()).orElseThrow();
+        NoteSummary.write(target.api(), topic, List.of(), "refused");
+        target.append("a.log", "2024-03-09T08:16:00Z rice\n");
+
+        assertThat(target.load("a.log").out()).contains("Wrote 1 record");
+        assertThat(NoteSummary.newest(target.api(), topic).orElseThrow().pageToken())
+                .isNotEqualTo("refused");
     }
 
     @Test

@@ -1,0 +1,71 @@
+package io.tidemark.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.Main;
+import io.tidemark.server.ReleaseHost.Release;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command {@code load} of the last release and today's go on with each other's notes, on the way up and back. */
+final class ReleasedLoadIT {
+    private final Path directory;
+    private int lines;
+
+    ReleasedLoadIT(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    @Test
+    void summariesOfBothCommandsWorkWithBothServers() throws Exception {
+        Release last = Release.last();
+        String data = directory.resolve("data").toString();
+        for (Release host : List.of(Release.today(), last)) {
+            try (ServerProcess server = host.run(Main.class, "server", "--data", data, "--port=0", "--kafka-port=0")) {
+                URI url = server.url();
+                if (lines == 0) {
+                    // So many notes make the first load write a summary, with a page token.
+                    HttpApiClient api = new HttpApiClient(url);
+                    api.post("/topics", "{\"topic_name\":\"tidemark-loads\",\"partitions_count\":1}");
+                    api.post("/topics/tidemark-loads/records", "{\"value\":null}".repeat(1_000));
+                }
+                loadOneMoreLine(last, url);
+                loadOneMoreLine(Release.today(), url);
+                loadOneMoreLine(last, url);
+                assertThat(run(Release.today(), url, "read", "app", "--format=value")
+                                .lines())
+                        .hasSize(lines)
+                        .doesNotHaveDuplicates();
+                assertThat(run(Release.today(), url, "read", "tidemark-loads", "--grep=summary_of")
+                                .lines())
+                        .hasSize(1);
+                server.terminate();
+                server.status();
+            }
+        }
+    }
+
+    private void loadOneMoreLine(Release release, URI url) throws IOException, InterruptedException {
+        Path log = directory.resolve("app.log");
+        Files.writeString(
+                log, "2024-03-09T08:15:0" + lines++ + "Z tea\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        assertThat(run(release, url, "load", "app", log.toString())).contains("Wrote 1 record");
+    }
+
+    private static String run(Release release, URI url, String... words) throws IOException, InterruptedException {
+        String[] all =
+                Stream.concat(Stream.of(words), Stream.of("--url=" + url)).toArray(String[]::new);
+        try (ServerProcess command = release.run(Main.class, all)) {
+            String output = command.output();
+            assertThat(command.status()).as(command.errors()).isZero();
+            return output;
+        }
+    }
+}
