@@ -243,6 +243,13 @@ class Writing(Case):
 
         self.fails("Away", "create", retention="forever")
 
+    def test_retention_is_a_duration_of_the_commands(self):
+        self.do("create", retention="1Y 1h30M")
+
+        self.assertEqual(self.directly("GET", f"/topics/{self.topic}/configs/retention.ms")["value"], "31541400000")
+        for unclear in "6M", "1y6M", "1 month":
+            self.fails("not a retention", "create", retention=unclear)
+
     def test_create_without_a_retention_sends_none(self):
         self.do("create", partitions=1)
 
@@ -836,11 +843,10 @@ class Amounts(Case):
         self.assertRegex(self.warnings("read", query=self.search()), "2 so far.*n/a")
         self.assertEqual(self.warnings("read", query=self.search()), "")
 
-    def test_read_fails_if_the_api_says_that_a_decimal_mark_would_decide(self):
+    @only_on("server", "functions")
+    def test_read_fails_if_a_decimal_mark_would_decide(self):
         self.create()
         self.write("800,50", "900", "1.200,00", "")
-        uncompared = {"count": 1, "needs_decimal_mark": True, "example": {"field": "value", "value": "800,50"}}
-        self.proxy.fate = first((200, {"kind": "KafkaRecordPage", "data": [], "uncompared": uncompared}, {}))
 
         self.fails("(?i)800,50.*Add decimal_?mark", "read", query=self.search())
         self.assertEqual(self.warnings("read", query=self.search(decimal_mark="comma")), "")
@@ -861,8 +867,19 @@ class Reading(Case):
         for start in "-1h", "-1h30m", "2 days ago", "2026-05-21":
             self.assertEqual(self.texts(query={"start": start}), ["recent"], start)
 
+    def test_years_before_now_follow_the_calendar(self):
+        self.create()
+        # Eight years have two leap days.
+        times = {days: time.gmtime(time.time() - days * 86_400) for days in (2923, 2921)}
+        records = [{"value": text(f"d{days}"), "time": time.strftime("%FT%TZ", at)} for days, at in times.items()]
+        self.do("write_all", url=URL, records=records)
+
+        for start in "-8y", "8 Years AGO", "-8y1H30M":
+            self.assertEqual(self.texts(query={"start": start}), ["d2921"], start)
+        self.assertEqual(len(self.texts(query={"start": "-99999y"})), 2)
+
     def test_unclear_time_is_refused(self):
-        for start in "2026-05-20 16:00", "16:30", "yesterday", "2026-02-30", "-1 fortnight", "1969-12-31", "":
+        for start in "2026-05-20 16:00", "16:30", "yesterday", "2026-02-30", "-1 fortnight", "1969-12-31", "-6M", "":
             self.fails("not a clear time", "read", query={"start": start})
 
     def test_newest_first_gives_all_pages_of_the_full_size(self):

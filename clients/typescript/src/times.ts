@@ -8,6 +8,7 @@ export type Time = Date | number | string;
 /** The API takes a smaller number for seconds, and refuses it. */
 const FIRST_CLEAR_MS = 100_000_000_000;
 
+const YEAR_MS = 365 * 86_400_000;
 const UNITS: [RegExp, number][] = [
   [/^(ms|milliseconds?)$/, 1],
   [/^(s|secs?|seconds?)$/, 1000],
@@ -15,12 +16,16 @@ const UNITS: [RegExp, number][] = [
   [/^(h|hrs?|hours?)$/, 3_600_000],
   [/^(d|days?)$/, 86_400_000],
   [/^(w|weeks?)$/, 604_800_000],
+  [/^(y|years?)$/, YEAR_MS],
 ];
+/** Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes. */
+const MONTHS_OR_MINUTES = /(?:^|[^\d hH]) *\d+ *M(?![a-zA-Z])/;
 const CALENDAR = /^(\d{4}-\d\d-\d\d)(?:[t ](\d\d:\d\d)(:\d\d)?(\.\d+)? ?(?:z|utc|([+-]\d\d)(?::?(\d\d))?))?$/;
 
 /** Reads a text such as 1h30m. Returns NaN for any other. */
-export function durationMs(text: string): number {
-  let total = /^(\d{1,11} *[a-z]+ *)+$/.test(text) ? 0 : NaN;
+export function durationMs(typed: string): number {
+  const text = typed.toLowerCase();
+  let total = /^(\d{1,11} *[a-z]+ *)+$/.test(text) && !MONTHS_OR_MINUTES.test(typed) ? 0 : NaN;
   for (const [, count, name = ""] of text.matchAll(/(\d+) *([a-z]+)/g)) {
     total += Number(count) * (UNITS.find(([names]) => names.test(name))?.[1] ?? NaN);
   }
@@ -30,7 +35,7 @@ export function durationMs(text: string): number {
 /** Returns the milliseconds since 1970, and refuses what could mean several times. */
 export function timeMs(time: Time): number {
   const isText = typeof time === "string";
-  const ms = isText ? fromText(time.trim().toLowerCase()) : Number(time);
+  const ms = isText ? fromText(time.trim()) : Number(time);
   // Number also makes small numbers of null, true and [].
   if (!Number.isSafeInteger(ms) || ms < (isText || kindOf(time) === "Date" ? 0 : FIRST_CLEAR_MS)) {
     throw new RangeError(
@@ -46,7 +51,7 @@ export const moves = (time: Time | undefined): boolean =>
   typeof time === "string" && !CALENDAR.test(time.trim().toLowerCase());
 
 function fromText(text: string): number {
-  const calendar = CALENDAR.exec(text);
+  const calendar = CALENDAR.exec(text.toLowerCase());
   if (calendar) {
     const [, day = "", minute = "00:00", second = ":00", fraction = ".", zoneHour = "+00", zoneMinute = "00"] =
       calendar;
@@ -55,8 +60,14 @@ function fromText(text: string): number {
     const millis = fraction.padEnd(4, "0").slice(0, 4);
     return exists ? Date.parse(`${day}T${minute}${second}${millis}${zoneHour}:${zoneMinute}`) : NaN;
   }
-  const [, after, before] = /^-(.+)$|^(.+)ago$/.exec(text === "now" ? "-0s" : text) ?? [];
-  return Math.max(0, Date.now() - durationMs(after ?? before ?? ""));
+  const [, after, before] = /^-(.+)$|^(.+)ago$/i.exec(text.toLowerCase() === "now" ? "-0s" : text) ?? [];
+  // Years follow the calendar, as in the commands. 29 February becomes the 28th, and not a day in March.
+  const years = [...text.matchAll(/(\d+) *y/gi)].reduce((sum, [, count]) => sum + Number(count), 0);
+  const start = new Date(Date.now());
+  const month = start.getUTCMonth();
+  start.setUTCFullYear(Math.max(1, start.getUTCFullYear() - years));
+  if (start.getUTCMonth() !== month) start.setUTCDate(0);
+  return Math.max(0, start.getTime() - (durationMs(after ?? before ?? "") - years * YEAR_MS));
 }
 
 export function forApi(time: Time | null | undefined): number | string | undefined {

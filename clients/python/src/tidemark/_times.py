@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import time
+from calendar import monthrange
 from datetime import date, datetime, timedelta, timezone
 
 Time = date | str | int
@@ -14,6 +15,7 @@ _MS = timedelta(milliseconds=1)
 # The API takes a smaller number for seconds, and refuses it.
 _FIRST_CLEAR_MS = 100_000_000_000
 
+_YEAR_MS = 365 * 86_400_000
 _UNITS = {
     "ms|milliseconds?": 1,
     "s|secs?|seconds?": 1000,
@@ -21,14 +23,19 @@ _UNITS = {
     "h|hrs?|hours?": 3_600_000,
     "d|days?": 86_400_000,
     "w|weeks?": 604_800_000,
+    "y|years?": _YEAR_MS,
 }
+# Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes.
+_MONTHS_OR_MINUTES = r"(?:^|[^\d hH]) *\d+ *M(?![a-zA-Z])"
 _AMOUNT = r"(\d{1,11}) *([a-z]+) *"
 _CALENDAR = r"(\d{4}-\d\d-\d\d)(?:[t ](\d\d:\d\d)(:\d\d)?(\.\d+)? ?(?:z|utc|([+-]\d\d)(?::?(\d\d))?))?"
 
 
 def duration_ms(text: str) -> int | None:
     """Reads a text such as 1h30m. Returns None for any other."""
-    total = 0
+    if re.search(_MONTHS_OR_MINUTES, text):
+        return None
+    text, total = text.lower(), 0
     for count, name in re.findall(_AMOUNT, text):
         unit = next((ms for names, ms in _UNITS.items() if re.fullmatch(names, name)), None)
         if unit is None:
@@ -39,7 +46,7 @@ def duration_ms(text: str) -> int | None:
 
 def time_ms(value: Time) -> int:
     """Returns the milliseconds since 1970, and refuses what could mean several times."""
-    ms = _from_text(value.strip().lower()) if isinstance(value, str) else None
+    ms = _from_text(value.strip()) if isinstance(value, str) else None
     if isinstance(value, datetime) and value.utcoffset() is not None:
         ms = (value - EPOCH) // _MS
     elif type(value) is date:
@@ -60,7 +67,7 @@ def moves(value: Time | None) -> bool:
 
 
 def _from_text(text: str) -> int | None:
-    if calendar := re.fullmatch(_CALENDAR, text):
+    if calendar := re.fullmatch(_CALENDAR, text.lower()):
         day, minute, second, fraction, zone_hour, zone_minute = calendar.groups()
         zone = f"{zone_hour or '+00'}:{zone_minute or '00'}"
         try:
@@ -68,9 +75,16 @@ def _from_text(text: str) -> int | None:
         except ValueError:
             return None
         return (whole - EPOCH) // _MS + int((fraction or ".").ljust(4, "0")[1:4])
-    ago = re.fullmatch(r"-(.+)|(.+)ago", "-0s" if text == "now" else text)
+    ago = re.fullmatch(r"(?i)-(.+)|(.+)ago", "-0s" if text.lower() == "now" else text)
     before = duration_ms(ago[1] or ago[2]) if ago else None
-    return None if before is None else max(0, time.time_ns() // 1_000_000 - before)
+    if before is None:
+        return None
+    # Years follow the calendar, as in the commands.
+    years = sum(int(count) for count in re.findall(r"(\d+) *[yY]", text))
+    now = EPOCH + time.time_ns() // 1_000_000 * _MS
+    year = max(1, now.year - years)
+    start = now.replace(year=year, day=min(now.day, monthrange(year, now.month)[1]))
+    return max(0, (start - EPOCH) // _MS - (before - years * _YEAR_MS))
 
 
 def for_api(value: Time) -> int | str:

@@ -18,7 +18,9 @@ public abstract class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,11}) *([a-zA-Z]+) *");
 
     /** Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes. */
-    private static final Pattern MONTHS_OR_MINUTES = Pattern.compile("(?:^|[^\\d hH]) *\\d+ *M(?![a-zA-Z])");
+    static final Pattern MONTHS_OR_MINUTES = Pattern.compile("(?:^|[^\\d hH]) *\\d+ *M(?![a-zA-Z])");
+
+    static final String WRITE_MIN = " can mean months or minutes. Write min for minutes, or days, such as 30d";
 
     private final Optional<ChronoUnit> plainUnit;
     private final Duration min;
@@ -39,8 +41,7 @@ public abstract class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
         if (MONTHS_OR_MINUTES.matcher(text).find()) {
-            throw new TypeConversionException(
-                    text + " can mean months or minutes. Write min for minutes, or days, such as 30d");
+            throw new TypeConversionException(text + WRITE_MIN);
         }
         Optional<Duration> read =
                 NUMBER.matcher(text).matches() ? plainUnit.map(unit -> times(text, unit)) : sumOfAmounts(text);

@@ -74,6 +74,9 @@ public final class TypedTimes {
         String text = typed.strip();
         String lower = text.toLowerCase(Locale.ROOT);
         if (AGO.matcher(lower).matches()) {
+            if (DurationConverter.MONTHS_OR_MINUTES.matcher(text).find()) {
+                throw new InputException(InputException.quote(typed) + DurationConverter.WRITE_MIN);
+            }
             return before(lower).atZone(clock.getZone());
         }
         try {

@@ -84,6 +84,12 @@ class TypedTimesTest {
                 .hasMessageContaining(TypedTimes.EXAMPLES);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-6M", "6M ago", "-1Y6M"})
+    void capitalMIsRefusedAsInADuration(String typed) {
+        assertThatThrownBy(() -> times.parse(typed)).hasMessageContaining("months or minutes");
+    }
+
     /** The clocks of Santiago, Cairo or Havana skip or repeat midnight. Samoa has skipped a whole day. */
     @Test
     void dateIsTheFirstMomentOfItsDayInEachZoneWhoseClocksChangeAtMidnight() {
