@@ -12,7 +12,7 @@ const AND = String.raw`\s+(?:and|&&?)|\s*[,;]`;
 const OR = String.raw`\s+(?:or|\|\|?)`;
 
 /** A value in other quotes, with the rest of an operator, or with a second condition. Some values are like that. */
-const LOOKS_LIKE_SYNTAX = /^['‘“`].*['’”`]$|^[=<>"]|&&|\|\||[\s,;|].*[=<>]/s;
+const LOOKS_LIKE_SYNTAX = /^['‘“`].*['’”`]$|^[=<>!~"]|&&|\|\||(?:[\s,;|]|^[^?&]*&).*[=<>]/s;
 const LITERALS = ['true', 'false', 'null'];
 
 const isAll = (pattern, text) => new RegExp(`^(?:${pattern})$`, 'u').test(text);

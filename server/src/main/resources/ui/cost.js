@@ -30,7 +30,7 @@ function causes(cost) {
     note("List prices of the servers' requests on demand. Servers, storage, traffic and the functions' requests come on top."),
     table(['Cause', numeric('A month'), numeric('At the latest rate')],
       [...paid, { ...cost, description: 'Total' }].map((entry) => [entry.description, ...prices(entry).map(dollars)]), 'figures bill'),
-    cost.missing_servers.map((address) => note(`The bill lacks ${address}: it has just started, or runs an earlier release.`)));
+    cost.missing_servers.map((address) => note(`The bill lacks ${address}: it has just started.`)));
 }
 
 function capacity({ servers, capacity: advised }) {

@@ -31,6 +31,7 @@ import { sample } from './sample.js';
  */
 
 const NEEDS_CASE = 'Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.';
+const ONLY_POINT = 'In a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000.';
 
 let failures = 0;
 
@@ -52,6 +53,7 @@ export async function readScene(topic, view, { mayRead, partitions, signal }) {
   /** @type {Reading} */
   const typed = readSearch(words, sampled?.fields);
   typed.refusal ||= view.ignore_case && typed.conditions.some(needsCase) && NEEDS_CASE;
+  typed.refusal ||= view.decimal_mark === 'comma' && typed.conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && ONLY_POINT;
   const reading = view.only_text ? { conditions: [], search: view.search } : typed;
   const { key, filters } = parameters(reading.conditions, view.ignore_case);
   const { search } = reading;

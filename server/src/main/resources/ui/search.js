@@ -3,7 +3,6 @@ import { button, checkbox, h, options, redraw } from './dom.js';
 import { number } from './format.js';
 
 const TYPING_PAUSE_MS = 250;
-const ONLY_POINT = 'In a condition, a point is always the decimal mark. Write thousands without it.';
 const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5' };
 
 /** The search box of the records, with its switches. A line below it says what it has taken as conditions. */
@@ -56,7 +55,6 @@ export class SearchBox {
     redraw(this.reading, ['Records with ',
       conditions.map(({ text, beginsAlternative }, i) => [i > 0 && (beginsAlternative ? ', or with ' : ' and '), h('code', {}, text)]),
       search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
-      view.decimal_mark === 'comma' && conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && h('div', {}, ONLY_POINT),
       this.offer]);
     this.showExample('table', this.#examples.table);
   }

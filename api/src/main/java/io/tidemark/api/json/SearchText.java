@@ -51,7 +51,8 @@ public final class SearchText {
     }
 
     private boolean isShownIn(RecordHeader header) {
-        return plain.test(Bytes.utf8(header.name()))
+        // The clients mark some texts with this header, and hide it.
+        return (!header.name().equals("__text") && plain.test(Bytes.utf8(header.name())))
                 || (header.value().isPresent() && isShownIn(header.value().get()));
     }
 

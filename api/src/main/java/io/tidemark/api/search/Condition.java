@@ -29,9 +29,9 @@ public record Condition(String path, String operator, String typed) {
             "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s++(?="
                     + NEXT + ")|\\s*\\z)",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
-    /** A value in other quotes, with the rest of an operator, or with a second condition. Such a text needs double quotes. */
-    private static final Pattern LOOKS_LIKE_SYNTAX =
-            Pattern.compile("['‘“`].*['’”`]|[=<>\"].*|.*(?:&&|\\|\\|).*|(?>.*?[\\s,;|]).*[=<>].*", Pattern.DOTALL);
+    /** A value in other quotes, with the rest of an operator, or with a second condition. Such a text needs double quotes. After a question mark, an ampersand belongs to a URL. */
+    private static final Pattern LOOKS_LIKE_SYNTAX = Pattern.compile(
+            "['‘“`].*['’”`]|[=<>!~\"].*|.*(?:&&|\\|\\|).*|(?>.*?[\\s,;|]|[^?&]*&).*[=<>].*", Pattern.DOTALL);
 
     private static final Pattern INDEX = Pattern.compile("\\[(\\d*|\\*)]");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

@@ -75,6 +75,14 @@ abstract class HttpReadCostTest {
     }
 
     @Test
+    void defaultFetchOfOneRecordAddsOneQueryForAbortedTransactions() {
+        start(new TimedLog(1).appendBatchesOf16Kb(64).merge());
+
+        assertThat(reader.cost(() -> assertRecords(TOPIC + "/partitions/0/records?limit=1&offset=500", 500, 1)))
+                .isEqualTo(new Cost(3, 1, BLOCK_BYTES));
+    }
+
+    @Test
     @Exhaustive
     void fewOfAThousandSingleWritesCostFewUnits() {
         start(new TimedLog(1).append(1_000, 1, 130));
@@ -86,6 +94,7 @@ abstract class HttpReadCostTest {
         assertThat(units(FETCH + "from=" + time(300), 300, 10)).isLessThanOrEqualTo(9);
         assertThat(units(TOPIC + "/records?isolation_level=read_uncommitted&from=" + time(400), 400, 10))
                 .isLessThanOrEqualTo(12);
+        assertThat(units(TOPIC + "/records?from=" + time(500), 500, 10)).isLessThanOrEqualTo(13);
     }
 
     @Test

@@ -348,6 +348,7 @@ abstract class SchemaRecordsTest {
             web         | search_in=all    | 0 2
             web         | search_in=auto   | 0
             web         | search_in=stored | ``
+            text        | search_in=all    | ``
             broken      | search_in=all    | 3
             base64:/wA  | search_in=all    | 2
             /wA         | search_in=all    | ``
@@ -356,7 +357,7 @@ abstract class SchemaRecordsTest {
     void searchFindsTheTextThatIsShown(String text, String more, String offsets) {
         register("orders-value", ORDER);
         register("orders-key", "'string'");
-        String headers = "'headers':[{'name':'trace','text':'web'},{'name':'none'}]";
+        String headers = "'headers':[{'name':'trace','text':'web'},{'name':'none'},{'name':'__text','value':''}]";
         post("{'value':{'type':'AVRO','data':{'id':4711}}," + headers + "}");
         post("{'key':{'type':'AVRO','data':'Ä 😀 say \\'C:\\\\x\\''}}");
         post("{'key':{'type':'BINARY','data':'/wAB'},'value':{'type':'STRING','data':'no. 4711'}," + headers + "}");

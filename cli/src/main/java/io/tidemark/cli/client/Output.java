@@ -18,6 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class Output extends PrintWriter {
     private final DataOutputStream bytes;
     private final Optional<Target> target;
+    private long lineBytes;
 
     /** What the system has opened for the output: a regular file, a pipe or a terminal. */
     public record Target(FileChannel channel, Path path) {}
@@ -54,6 +55,7 @@ public final class Output extends PrintWriter {
         try {
             content.writeTo(bytes);
             bytes.write('\n');
+            lineBytes += content.size() + 1;
         } catch (IOException e) {
             throw failure(e);
         }
@@ -61,6 +63,11 @@ public final class Output extends PrintWriter {
 
     public void line(String text) {
         line(Bytes.utf8(text));
+    }
+
+    /** Returns the size of all lines that {@link #line} has taken. */
+    public long lineBytes() {
+        return lineBytes;
     }
 
     /** Writes the buffered lines. */

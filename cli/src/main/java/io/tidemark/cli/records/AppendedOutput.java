@@ -18,7 +18,7 @@ final class AppendedOutput {
     /** Some shells, and ssh, connect programs with a socket. */
     private static final Set<Integer> PIPE_OR_SOCKET = Set.of(0x1000, 0xc000);
 
-    private final Optional<Output.Target> target;
+    private final Output out;
     private final Optional<Output.Target> file;
 
     /** The bytes between these two are the whole records of this run that the cursor file does not count yet. */
@@ -27,8 +27,8 @@ final class AppendedOutput {
     private long end;
 
     AppendedOutput(Output out) {
-        this.target = out.target();
-        this.file = target.filter(any -> Files.isRegularFile(any.path()));
+        this.out = out;
+        this.file = out.target().filter(any -> Files.isRegularFile(any.path()));
     }
 
     boolean isEmptyFile() {
@@ -37,9 +37,9 @@ final class AppendedOutput {
 
     boolean isPipe() {
         try {
-            return target.isPresent()
+            return out.target().isPresent()
                     && PIPE_OR_SOCKET.contains(
-                            (int) Files.getAttribute(target.get().path(), "unix:mode") & FILE_TYPE);
+                            (int) Files.getAttribute(out.target().get().path(), "unix:mode") & FILE_TYPE);
         } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }
@@ -66,13 +66,15 @@ final class AppendedOutput {
             // Something else has changed the file, such as standard error after 2>&1. Its lines must stay.
             unsavedFrom = before;
         }
+        end = before;
+        long earlierBytes = out.lineBytes();
         try {
             print.run();
         } catch (CommandFailure e) {
             throw cut(before, e);
-        } finally {
-            end = size();
         }
+        // The size of the file may already include a line of another program.
+        end += out.lineBytes() - earlierBytes;
     }
 
     /** Lets the output reach the disk, and then saves its place. If either fails, takes back the records since the last save. */

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Reads several partitions by offset, and hands their records to one printer. */
 record PartitionMixer(List<PartitionTail> partitions, Printer printer) {
@@ -21,6 +23,7 @@ record PartitionMixer(List<PartitionTail> partitions, Printer printer) {
     private static final int MAX_REQUESTS = 16;
 
     private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
+    private static final Duration GROWTH_PAUSE = Duration.ofSeconds(5);
 
     /** The batches that all partitions together ask for, while their records wait for their turn. */
     private static final int WAITING_BYTES = 16 << 20;
@@ -63,30 +66,39 @@ record PartitionMixer(List<PartitionTail> partitions, Printer printer) {
         return printer.print(ready);
     }
 
-    /** Reads new records until the printer wants no more, the output is closed, or a read fails. */
+    /** Reads new records, also of added partitions, until the printer wants no more, the output is closed, or a read fails. */
     void follow() {
-        int threads = Math.min(MAX_REQUESTS, partitions.size());
-        ExecutorService readers = Executors.newFixedThreadPool(threads, task -> {
+        List<PartitionTail> all = new CopyOnWriteArrayList<>(partitions);
+        ExecutorService readers = Executors.newCachedThreadPool(task -> {
             // A request that still waits must not delay the end of the process.
             Thread thread = new Thread(task, "follow");
             thread.setDaemon(true);
             return thread;
         });
         try {
-            CommandFailure.await(CompletableFuture.anyOf(IntStream.range(0, threads)
-                    .mapToObj(first -> IntStream.iterate(first, i -> i < partitions.size(), i -> i + threads)
-                            .mapToObj(partitions::get)
-                            .toList())
-                    .map(share -> CompletableFuture.runAsync(() -> poll(share), readers))
+            CommandFailure.await(CompletableFuture.anyOf(Stream.<Runnable>concat(
+                            IntStream.range(0, MAX_REQUESTS).mapToObj(first -> () -> poll(all, first)),
+                            Stream.of(() -> addNewPartitions(all)))
+                    .map(task -> CompletableFuture.runAsync(task, readers))
                     .toArray(CompletableFuture<?>[]::new)));
         } finally {
             readers.shutdownNow();
         }
     }
 
-    private void poll(List<PartitionTail> share) {
+    private static void addNewPartitions(List<PartitionTail> all) {
         while (!Thread.currentThread().isInterrupted()) {
-            boolean isIdle = share.size() > 1;
+            all.addAll(all.get(0).addedAfter(all.size()));
+            LockSupport.parkNanos(GROWTH_PAUSE.toNanos());
+        }
+    }
+
+    private void poll(List<PartitionTail> all, int first) {
+        while (!Thread.currentThread().isInterrupted()) {
+            List<PartitionTail> share = IntStream.iterate(first, i -> i < all.size(), i -> i + MAX_REQUESTS)
+                    .mapToObj(all::get)
+                    .toList();
+            boolean isIdle = share.size() != 1;
             for (PartitionTail partition : share) {
                 List<ReadRecord> records = partition.next(share.size() == 1 ? PartitionTail.WAIT : Duration.ZERO);
                 if (!printer.print(records)) {

@@ -59,6 +59,15 @@ final class PartitionTail {
                 .toList();
     }
 
+    /** Returns the partitions after so many, each at its start. Returns none if the user has selected partitions. */
+    List<PartitionTail> addedAfter(int known) {
+        List<PartitionTail> added = source.partitions.isEmpty()
+                ? of(api, source, filter).stream().skip(known).toList()
+                : List.of();
+        added.forEach(tail -> tail.next = tail.start);
+        return added;
+    }
+
     /** Lets {@link #next} go on at this offset. */
     void seek(TypedOffset typed) {
         long offset = typed.between(start, end);

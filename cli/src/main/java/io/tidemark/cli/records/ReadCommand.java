@@ -13,7 +13,6 @@ import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
-import io.tidemark.record.ErrorName;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -205,7 +204,7 @@ public final class ReadCommand implements Runnable {
                     .getErr()
                     .println("tidemark: this read has ended at its --to, "
                             + place.range().get("to") + ", and prints nothing more."
-                            + " To start again, delete " + place.name() + ".");
+                            + " To start again, delete " + place.name() + ", and use a new output file.");
             return;
         }
         if (appended.endsInsideALine()) {
@@ -220,9 +219,9 @@ public final class ReadCommand implements Runnable {
         try {
             read(place.range(), printer, /* needsRange= */ true, Optional.of(place));
         } catch (ApiRefusal e) {
-            throw e.body().path("error_name").asText().equals(ErrorName.PAGE_TOKEN_REFUSED.name())
-                    ? new CommandFailure(
-                            e.getMessage() + " That token is in " + place.name() + ". Delete this file to start again.")
+            throw e.refusesPageToken()
+                    ? new CommandFailure(e.getMessage() + " That token is in " + place.name()
+                            + ". Delete this file to start again, with a new output file.")
                     : e;
         } catch (ApiOutage e) {
             throw place.hasPrinted()

@@ -93,16 +93,16 @@ final class ReadPlace implements AutoCloseable {
                         + (saved.path(name).asText().isEmpty()
                                 ? "none"
                                 : saved.path(name).asText())
-                        + ". Repeat the first command, or name another file.");
+                        + ". Repeat the first command, or name a new cursor file and a new output file.");
             }
         });
     }
 
     private void requireSameEnd(String saved, String present) {
         if (!saved.equals(present)) {
-            throw new CommandFailure(
-                    "The read of " + file.name() + " has ended at its --to, " + saved + ", but --to now means "
-                            + present + ". For a nightly export, leave --to out, and name another cursor file.");
+            throw new CommandFailure("The read of " + file.name() + " has ended at its --to, " + saved
+                    + ", but --to now means " + present
+                    + ". For a nightly export, leave --to out, and name a new cursor file and a new output file.");
         }
     }
 

@@ -83,7 +83,8 @@ class CursorFileIT {
         CommandResult next = export.run(VALUES);
 
         assertThat(next.status()).isEqualTo(1);
-        assertThat(next.err()).contains("deleted and created again", "Delete this file to start again");
+        assertThat(next.err())
+                .contains("deleted and created again", "Delete this file to start again, with a new output file");
         assertThat(next.out()).isEqualTo(printed);
     }
 

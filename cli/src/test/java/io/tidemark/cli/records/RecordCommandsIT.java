@@ -21,14 +21,18 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordCommandsIT {
@@ -211,6 +215,36 @@ class RecordCommandsIT {
         assertThat(seen.toString(UTF_8)).startsWith("old\nnew\n");
         assertThat(err.toString()).isEmpty();
         assertThat(status).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tail, -n1, 3", "read, -o0, 20"})
+    @Exhaustive
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void followerGetsAllRecordsOfPartitionsThatAreAddedLater(String command, String start, int after) {
+        String topic = "growing-" + command;
+        run("topics", "create", topic, "--partitions=1");
+        run("write", topic, "old");
+        AtomicBoolean hasGrown = new AtomicBoolean();
+        ByteArrayOutputStream seen = new ByteArrayOutputStream() {
+            @Override
+            public void flush() throws IOException {
+                if (!hasGrown.getAndSet(true)) {
+                    run("topics", "configure", topic, "--partitions=" + after, "--yes");
+                    IntStream.range(0, after).forEach(i -> run("write", topic, "new" + i, "--partition=" + i));
+                } else if (toString(UTF_8).lines().count() > after) {
+                    throw new IOException("Broken pipe");
+                }
+            }
+        };
+
+        Main.run(
+                List.of(command, topic, start, "--follow", "--format=value", "--url=" + SERVER.url()),
+                new Output(seen),
+                new PrintWriter(new StringWriter()));
+
+        assertThat(seen.toString(UTF_8).lines())
+                .containsExactlyInAnyOrderElementsOf(run("read", topic, "--format=value"));
     }
 
     @Test

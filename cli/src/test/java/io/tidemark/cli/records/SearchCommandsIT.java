@@ -81,6 +81,9 @@ class SearchCommandsIT {
             strings = {
                 "Oslo sum=5",
                 "Oslo && sum=5",
+                "Oslo&sum=5",
+                "~^O",
+                "!Oslo",
                 "Oslo, sum=5",
                 "\"Oslo\" || sum>5",
                 "'Oslo'",

@@ -405,6 +405,8 @@ class FindPageIT extends PageWithLogins {
         user.sees(STATUS, "1 matching record (3 more could not be compared)");
         user.sees(".uncompared", "such as \"800,50\" in amount");
         user.looksAt("uncompared");
+        user.click("Export CSV");
+        user.sees(".export", "The export failed. Whether \"800,50\" in amount matches depends on the decimal mark");
 
         browser.run(
                 "(e => { e.value = 'point'; e.dispatchEvent(new Event('change')); })(document.querySelector('.uncompared select'))");
@@ -412,6 +414,8 @@ class FindPageIT extends PageWithLogins {
         user.sees(CAPTION, "2 matching records (2 more");
         open(ADMIN, browser.run("location.hash.slice(2)").textValue());
         user.sees(STATUS, "2 matching records (2 more");
+        open(ADMIN, "topics/paid?search=amount%3E1.200&decimal_mark=comma");
+        user.sees(STATUS, "a point is always the decimal mark");
     }
 
     @Test
