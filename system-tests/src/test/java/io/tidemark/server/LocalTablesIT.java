@@ -151,6 +151,8 @@ final class LocalTablesIT {
             maintain();
             run("tables", "pause", "orders");
             run("write", "orders", "x");
+            assertThat(result("topics", "trim", "orders", "-o", "end").err())
+                    .contains("The table has not copied", "--yes");
             call("POST", "/v3/clusters/local/topics/orders/records:delete", """
                     {"partitions": [{"partition_id": 0, "before_offset": 1}]}""");
             run("tables", "enable", "orders");

@@ -114,7 +114,7 @@ final class TrimCommand implements Runnable {
             String question = "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?";
             if (isAheadOfTable(api, cuts)) {
                 confirmation.requireConsent(
-                        "The table has not copied all of these records. To keep their rows, first run: tidemark tables wait "
+                        "The table has not copied all of these records. To keep their rows, enable it if it is paused, and run: tidemark tables wait "
                                 + topic + ".",
                         question);
             } else {
@@ -134,7 +134,7 @@ final class TrimCommand implements Runnable {
     private boolean isAheadOfTable(ApiClient api, List<Cut> cuts) {
         try {
             JsonNode table = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/table"));
-            return table.path("state").asText().equals("ACTIVE")
+            return table.path("state").asText().matches("ACTIVE|PAUSED")
                     && cuts.stream()
                             .anyMatch(cut -> cut.records() > 0
                                     && table.path("next_offsets")
