@@ -710,7 +710,7 @@ paths:
         | 41200 | the record at `offset` counts | read again, and decide again |
         | 40901 | the check has read as much as one page of a search; no record below `offset` counts | send the same entries with that offset, which is always higher |
         | 40902 | the topic has another id | read again |
-        | 41601 | the partition ends at `offset`, below that of the condition | read again |
+        | 41601 | the partition ends at `offset`, below that of the condition, or a restore has dropped records below that of the condition | read again |
         | 41602 | the partition begins at `offset`, above that of the condition | read again |
         | 50301 | the record at `offset` may count, but a transaction at or before it is open | send the same request |
         | 50302 | other writes came first 20 times, or the time ran out | send the same request |
@@ -4164,6 +4164,15 @@ components:
           description: the offset that the next record will get
           allOf:
             - $ref: "#/components/schemas/Offset"
+        dropped_offsets:
+          description: Only after a restore. These ranges have no records, and never get any. `to_offset` is the first offset after a range.
+          type: array
+          items:
+            type: object
+            required: [from_offset, to_offset]
+            properties:
+              from_offset: {type: integer, format: int64, minimum: 0}
+              to_offset: {type: integer, format: int64, minimum: 0}
         size_bytes:
           description: upper limit for the size of all batches
           type: integer

@@ -5,7 +5,7 @@
 import { get, getAtRoot, getIfKnown, list, remove, segment, topicPath, user } from './api.js';
 import { ask } from './dialog.js';
 import { field, h, redraw, textInput } from './dom.js';
-import { count, number, sum } from './format.js';
+import { count, number, offsetsIn } from './format.js';
 import { backlog } from './groups.js';
 
 /**
@@ -32,7 +32,7 @@ export async function askToDelete(topic, allowed) {
     shown.stays.length > 0 && [h('p', {}, 'These stay:'), bullets(shown.stays)],
     Boolean(user) && h('p', { class: 'quiet' }, 'The ACLs stay. Consumers that you may not see are not listed.'));
   const { data: partitions } = await get(`${topicPath(topic)}/partitions`, undefined);
-  records.textContent = `all records, now about ${number(sum(partitions, 'high_watermark') - sum(partitions, 'log_start_offset'))}`;
+  records.textContent = `all records, now about ${number(partitions.reduce((total, each) => total + offsetsIn(each), 0))}`;
   draw();
   const confirm = ask({
     title: `Delete the topic ${topic}?`,

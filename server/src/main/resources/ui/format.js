@@ -19,6 +19,11 @@ export const day = (ms) => DAY.format(ms);
 export const dayAndMinute = (ms) => DAY_AND_MINUTE.format(ms);
 export const moment = (ms) => MOMENT.format(ms);
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
+/** @type {(partition: {dropped_offsets?: {from_offset: number, to_offset: number}[]}, from: number, to: number) => number} */
+export const offsetsBetween = ({ dropped_offsets: gaps = [] }, from, to) =>
+  gaps.reduce((left, gap) => left - Math.max(0, Math.min(to, gap.to_offset) - Math.max(from, gap.from_offset)), Math.max(0, to - from));
+/** Returns how many offsets a partition has, without the gaps of restores. */
+export const offsetsIn = (partition) => offsetsBetween(partition, partition.log_start_offset, partition.high_watermark);
 export const sum = (entries, field) => entries.reduce((total, entry) => total + entry[field], 0);
 
 /** Returns a constant of the API in plain words, such as "preparing rebalance". */

@@ -3,7 +3,7 @@
 import { addPartitions } from './consent.js';
 import { ask } from './dialog.js';
 import { button, field, h, redraw } from './dom.js';
-import { count, number, size } from './format.js';
+import { count, number, offsetsIn, size } from './format.js';
 
 /**
  * @import {Part, Partition} from './scene.js'
@@ -36,7 +36,7 @@ function tableOf(partitions) {
       partition.log_start_offset,
       partition.last_stable_offset,
       partition.high_watermark,
-      partition.high_watermark - partition.log_start_offset,
+      offsetsIn(partition),
     ].map((value) => h('td', { class: 'number' }, number(value))), h('td', { class: 'number' }, size(partition.size_bytes))))));
 }
 

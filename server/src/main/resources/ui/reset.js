@@ -3,7 +3,7 @@
 import { get, offsets, post, topicPath } from './api.js';
 import { ask } from './dialog.js';
 import { field, h, options, redraw } from './dom.js';
-import { count, fromInput, number, sum, TIME_EXAMPLES, toInput, ZONE } from './format.js';
+import { count, fromInput, number, offsetsBetween, sum, TIME_EXAMPLES, toInput, ZONE } from './format.js';
 
 const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset: 'An offset' };
 
@@ -110,20 +110,20 @@ async function stateOf(consumer) {
     end: consumer.isolation === 'read_committed' ? each.last_stable_offset : each.high_watermark,
     position: positions.find(({ partition }) => partition === each.partition_id),
     highWatermark: each.high_watermark,
+    between: (from, to) => offsetsBetween(each, from, to),
   }));
 }
 
 /** Returns for each new offset how many records it skips or repeats. */
 function effectsOf(state, targets) {
   return targets.map((target) => {
-    const { start, highWatermark, position } = state[target.partition_id];
+    const { start, highWatermark, position, between } = state[target.partition_id];
     const next = Math.min(highWatermark, Math.max(start, position?.next ?? start));
-    const distance = target.offset - next;
     return {
       target,
       next,
-      skipped: Math.min(Math.max(0, distance), position?.lag ?? Infinity),
-      repeated: Math.max(0, -distance),
+      skipped: Math.min(between(next, target.offset), position?.lag ?? Infinity),
+      repeated: between(target.offset, next),
       isNew: !position,
       isBeyondEnd: position?.next > highWatermark,
     };

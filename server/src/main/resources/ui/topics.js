@@ -1,7 +1,7 @@
 import { get, list, offsets, post, topicPath, user } from './api.js';
 import { ask } from './dialog.js';
 import { button, card, checkbox, field, h, link, numeric, options, parameter, redraw, setParameter, textInput, title } from './dom.js';
-import { age, count, moment, number, size } from './format.js';
+import { age, count, moment, number, offsetsIn, size } from './format.js';
 import { Listing } from './listing.js';
 import { mayCreateTopics } from './rights.js';
 import { countBetween } from './times.js';
@@ -74,7 +74,7 @@ async function measures(topic, partitions, mayRead) {
   ]);
   const sum = (value) => partitions.reduce((total, partition) => total + value(partition), 0);
   return {
-    records: sum((partition) => partition.high_watermark - partition.log_start_offset),
+    records: sum(offsetsIn),
     size: sum((partition) => partition.size_bytes),
     newest: Math.max(0, ...found.map((answer) => answer.timestamp)),
     perMinute: recent && recent.at_least / RATE_MINUTES,

@@ -249,7 +249,7 @@ final class QueueRoutes {
             return 0;
         }
         return service.offsetsOf(HttpErrorConverter.valueOf(topic)).values().stream()
-                .mapToLong(offsets -> offsets.highWatermark() - offsets.logStartOffset())
+                .mapToLong(offsets -> offsets.dropped().keptBetween(offsets.logStartOffset(), offsets.highWatermark()))
                 .sum();
     }
 }

@@ -1,23 +1,25 @@
 package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
-import io.tidemark.audit.AuditReport;
-import io.tidemark.audit.AuditRule;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.storage.StorageOptions;
-import io.tidemark.cost.SharedUsage;
+import io.tidemark.layout.TableIdItem;
+import io.tidemark.repair.LogSwitch;
+import io.tidemark.repair.TableRestore;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.sweep.BucketOwnership;
+import io.tidemark.store.aws.AwsStores;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -29,11 +31,11 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark adopt-bucket}: hands a bucket to a table, such as a restored one. */
 @Command(
         name = "adopt-bucket",
-        description = "hand the bucket to this table, such as after a restore",
+        description = "switch to a restored table: retire the old one, and hand the bucket to this one",
         footer = {
-            "Maintenance of this table then deletes the objects that only the other table uses, after 24 hours at the"
-                    + " earliest. After a restore, first run `tidemark repair --from-table`, which does not work afterwards."
-                    + " See docs/backup-and-restore.md.",
+            "The old table then refuses all requests, and new records get offsets that it has not used. Maintenance deletes the"
+                    + " objects that only the old table uses, after 24 hours at the earliest. If the command stops, run it again."
+                    + " To go back, run it for the old table. See docs/backup-and-restore.md.",
             "",
             "Example:",
             "  tidemark adopt-bucket --table orders-log-restored --bucket orders-log-1234"
@@ -64,50 +66,72 @@ final class AdoptBucketCommand implements Callable<Integer> {
         LoggingSetup.formatLines();
         LoggingSetup.setLevel(LogLevel.ERROR);
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
-        try (ItemAndObjectStores stores = ItemAndObjectStores.open(location, environment)) {
-            String table = stores.items().tableName().orElseThrow();
-            BucketOwnership ownership = new BucketOwnership(stores.objects(), stores.items());
-            String advice = "If this table was restored, first run `tidemark repair --from-table "
-                    + ownership.otherOwnerName().orElse("OLD_TABLE") + "`, which does not work after the adoption.";
-            if (!force && ownership.hasOnlyUnknownObjects()) {
-                return fail("the table " + table + " refers to no object of this bucket, so its maintenance would"
-                        + " delete them all. Check both names. " + advice + " To adopt anyway, add --force.");
+        PrintWriter out = spec.commandLine().getOut();
+        RestoreText text = new RestoreText(
+                out, spec.commandLine().getErr(), location.awsSettings().orElseThrow());
+        try (ItemAndObjectStores stores = ItemAndObjectStores.openForMigration(location, environment)) {
+            LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
+            stores.checkLayout(environment);
+            Optional<String> owner = log.ownership().otherOwnerName();
+            try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
+                if (!log.ownership().isOwner()) {
+                    requireObjects(log, stores, text, owner.filter(name -> old != null));
+                    confirmation.require(() -> "Switch to the table " + text.table() + ", and drop what it lacks?");
+                }
+                if (adopt(log, Optional.ofNullable(old).map(AwsStores::items))) {
+                    out.println("The table " + owner.orElseThrow() + " is retired.");
+                }
             }
-            findProblem(stores, environment).ifPresent(problem -> {
-                spec.commandLine().getErr().println("Warning: " + problem + ". " + advice);
-                confirmation.require(() -> "Hand the bucket to the table " + table + "?");
-            });
-            ownership.otherOwnerName().ifPresent(old -> warnOfServers(old, environment));
-            ownership.adopt(environment);
-            spec.commandLine().getOut().println("The bucket now belongs to the table " + table + ".");
+            out.println("The bucket now belongs to the table " + text.table() + ".");
             return ExitCode.OK;
         } catch (StartupException | RuntimeException e) {
             return fail(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
         }
     }
 
-    /** A server publishes its usage once a minute, and withdraws it when it stops. The old table need not exist. */
-    private void warnOfServers(String old, RuntimeEnvironment env) {
-        PrintWriter err = spec.commandLine().getErr();
-        try (ItemAndObjectStores stores = ItemAndObjectStores.openTable(storage.locationOfOtherTable(old), env)) {
-            if (!new SharedUsage(stores.items(), env.clock(), "").ofOthers().isEmpty()) {
-                err.println("Warning: a server has used the table " + old + " in the last minutes. If it still runs,"
-                        + " stop it now. Its writes do not reach the new table.");
+    /** Any other failure must stop the command, because the table may still take writes. */
+    private @Nullable AwsStores openUnlessDeleted(String table, RuntimeEnvironment environment)
+            throws StartupException {
+        try {
+            return ItemAndObjectStores.connect(
+                    storage.locationOfOtherTable(table), environment, AwsStores::checkTableAccess);
+        } catch (StartupException e) {
+            if (AwsStores.isMissingTable(e)) {
+                return null;
             }
-        } catch (StartupException | RuntimeException e) {
-            err.println("Warning: cannot look for servers on the table " + old + ": " + e.getMessage());
+            throw e;
         }
     }
 
-    private static Optional<String> findProblem(ItemAndObjectStores stores, RuntimeEnvironment env) {
+    private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<String> old) {
+        if (log.lacksObjects()) {
+            if (force && !log.ownership().hasEverOwned()) {
+                // A repair refuses a table whose id the bucket does not know.
+                stores.items().delete(TableIdItem.KEY, List.of());
+            }
+            String repair = old.flatMap(name -> TableRestore.ofNewTable(text.table(), name, "restored"))
+                    .map(restore -> text.tidemark(
+                            "restore", restore.table(), "--time", restore.time().toString()))
+                    .or(() -> old.map(name -> text.tidemark("repair", text.table(), "--from-table", name)))
+                    .orElseGet(() -> text.tidemark("repair", text.table()));
+            throw new CommandFailure(
+                    "the table " + text.table() + " refers to missing objects. Check the name of the bucket."
+                            + " If it is right, repair the table first:\n  " + repair);
+        }
+        if (!force && log.ownership().hasOnlyUnknownObjects()) {
+            throw new CommandFailure(
+                    "the table " + text.table() + " refers to no object of this bucket, so its maintenance would"
+                            + " delete them all. Check both names. To adopt anyway, add --force.");
+        }
+    }
+
+    private static boolean adopt(LogSwitch log, Optional<ItemStore> old) {
         try {
-            AuditReport report = new DataIntegrityAudit(stores.objects(), stores.items(), env.clock(), env.executor())
-                    .run(AuditScope.quick());
-            return report.findings().stream().anyMatch(finding -> finding.rule() == AuditRule.OBJECT_IS_COMPLETE)
-                    ? Optional.of("the table refers to missing objects")
-                    : Optional.empty();
+            return log.adopt(old);
         } catch (RuntimeException e) {
-            return Optional.of("the search for missing objects has failed: " + e.getMessage());
+            throw new CommandFailure(
+                    e.getMessage()
+                            + "\nBoth tables may refuse all requests now. Run the command again, or go back by running it for the old table.");
         }
     }
 

@@ -51,7 +51,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         live.laterOwner()
                 .ifPresent(owner -> text.warn("the deployment uses the table " + owner
                         + " now. A second switch also drops" + " all records that were written since the first one."
-                        + " That can be more than the list shows, because both tables have used the same offsets."));
+ + " That can be more than the list shows, which compares only the sizes of the two tables."));
         printNextSteps(live.requireOwnerIsPaused());
     }
 
@@ -140,7 +140,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
 
     private static long endOf(Tidemark log, Topic topic) {
         return TopicRescue.offsetsOf(log, topic).stream()
-                .mapToLong(PartitionOffsets::highWatermark)
+                .mapToLong(offsets -> offsets.dropped().keptBetween(0, offsets.highWatermark()))
                 .sum();
     }
 
@@ -150,19 +150,20 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         text.say("", "1. Look at the restored log, on the web page of this server. Stop it afterwards.");
         text.command(
                 text.tidemark("local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "0"));
-        text.say("", "2. Stop all producers, and all servers that use " + owner + ".");
-        text.say("", "3. Hand the bucket to the restored table. This makes the time final.");
+        text.say("", "2. Switch to the restored table. From then on, " + owner + " refuses all requests.");
         text.command(text.tidemark("adopt-bucket", table));
-        text.say("", "4. In the module's block, set table_name = \"" + table + "\". Then run this in the folder of");
+        text.say("", "3. In the module's block, set table_name = \"" + table + "\". Then run this in the folder of");
         text.say(
                 "",
                 "   your Terraform files, with your own name for module.tidemark. The plan must not replace a table.");
         text.command("terraform state rm " + TABLE_IN_TERRAFORM);
         text.command(RestoreText.shell(List.of("terraform", "import", TABLE_IN_TERRAFORM, table)));
         text.command("terraform apply");
-        text.say("", "5. Before you start the producers, go through docs/backup-and-restore.md#after-the-switch.");
+        text.say(
+                "",
+                "4. Start your servers with the new table, and go through docs/backup-and-restore.md#after-the-switch.");
         text.say("", "   If you use the policy of docs/reference/recovery.md#permissions, give it the new table.");
-        text.say("", "6. When you no longer need the old table, delete it. It has values that no erasure reaches.");
+        text.say("", "5. When you no longer need the old table, delete it. It has values that no erasure reaches.");
         text.command(text.aws("update-table", owner, "--no-deletion-protection-enabled"));
         text.command(text.aws("delete-table", owner));
     }

@@ -8,14 +8,21 @@ import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.repair.LogSwitch;
 import io.tidemark.repair.TableRestore;
+import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
 import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsSettings;
+import io.tidemark.store.embedded.DirectoryRestore;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -43,9 +51,9 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "restore",
-        description = "restore a log on AWS to an earlier time, or rescue one topic from that time",
+        description = "restore a log to an earlier time or from a backup, or rescue one topic",
         footer = {
-            "It first pauses maintenance for three days, so that the bucket keeps the objects of the past. Without --time, it"
+            "On AWS, it first pauses maintenance for three days, so that the bucket keeps the objects of the past. Without --time, it"
                     + " does nothing else. It changes no record of the deployment, deletes no table, and prints the steps that"
                     + " are left. It can be stopped and run again. See docs/backup-and-restore.md.",
             "",
@@ -53,7 +61,8 @@ import picocli.CommandLine.Spec;
             "  tidemark restore --table log --bucket log-1234",
             "  tidemark restore --table log --bucket log-1234 --time '2026-11-30 08:00'",
             "  tidemark restore --table log --bucket log-1234 --time -2h --topic payments --output p.jsonl",
-            "  tidemark restore --table log --bucket log-1234 --resume-maintenance"
+            "  tidemark restore --table log --bucket log-1234 --resume-maintenance",
+            "  tidemark restore --data /var/lib/tidemark --from /backup/tidemark-2026-11-30"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class RestoreCommand implements Callable<Integer> {
@@ -90,6 +99,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--resume-maintenance", description = "end the pause of maintenance")
     boolean resumes;
 
+    @Option(names = "--from", paramLabel = "BACKUP", description = "replace the data directory with this copy of it")
+    Optional<Path> backup = Optional.empty();
+
     @Mixin
     ZoneOption times;
 
@@ -97,9 +109,13 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartupException {
-        AwsSettings settings = checkOptions();
         LoggingSetup.formatLines();
         LoggingSetup.setLevel(LogLevel.ERROR);
+        if (backup.isPresent()) {
+            restoreDirectory(backup.get());
+            return ExitCode.OK;
+        }
+        AwsSettings settings = checkOptions();
         RestoreText text =
                 new RestoreText(spec.commandLine().getOut(), spec.commandLine().getErr(), settings);
         try (LiveDeployment live = new LiveDeployment(storage, text, environment)) {
@@ -123,13 +139,50 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
+    private void restoreDirectory(Path from) throws StartupException {
+        boolean isAlone = Stream.of(typedTime, topic, key, output).allMatch(Optional::isEmpty) && !givesUp && !resumes;
+        if (!(storage.isGiven() && isAlone && storage.location() instanceof StorageBackend.Directory directory)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--from needs --data, and takes no other option but --yes");
+        }
+        ItemAndObjectStores.checkExists(new StorageBackend.Directory(from));
+        confirmation.require(() -> "Replace the data in " + directory.path() + " with " + from + "?");
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            require(
+                    Files.notExists(directory.path()) || !Files.isSameFile(from, directory.path()),
+                    "--from must be another directory than --data");
+            Optional<Path> replaced = DirectoryRestore.run(directory.path(), from, environment.clock(), this::prepare);
+            out.println("Restored " + directory.path() + " from " + from + ".");
+            replaced.ifPresent(old -> out.println(
+                    "The earlier data is in " + old + ". No erasure reaches it, so delete it when you are sure."));
+        } catch (ParameterException | CommandFailure e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            throw new CommandFailure("not restored: " + (e instanceof IOException ? e : e.getMessage()));
+        }
+    }
+
+    private void prepare(Path copy, Optional<ItemStore> old) {
+        try (ItemAndObjectStores stores = ItemAndObjectStores.open(new StorageBackend.Directory(copy), environment)) {
+            LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
+            if (log.lacksObjects()) {
+                throw new CommandFailure(
+                        "not restored: the backup lacks objects. Run `tidemark repair --data` on a copy of it.");
+            }
+            log.follow(old);
+        } catch (StartupException e) {
+            throw new CommandFailure("not restored: the copy of the backup cannot be opened: " + e.getMessage());
+        }
+    }
+
     private AwsSettings checkOptions() {
         AwsSettings settings = storage.location()
                 .awsSettings()
                 .orElseThrow(
                         () -> new ParameterException(
                                 spec.commandLine(),
-                                "give --table and --bucket. For a data directory, see docs/backup-and-restore.md#back-up-a-data-directory"));
+                                "give --table and --bucket. For a data directory, give --data and --from. See docs/backup-and-restore.md#back-up-a-data-directory"));
         // DynamoDB also takes an ARN. But maintenance obeys only a pause with the name of its table.
         require(settings.table().matches("[\\w.-]{3,255}"), "--table must be the name of a table, and not its ARN");
         require(!resumes || typedTime.isEmpty(), "--resume-maintenance cannot be combined with --time");

@@ -43,7 +43,11 @@ class AdoptBucketCommandIT {
         assertThat(refused.err()).contains("refers to no object", "--force");
         assertThat(maintain(other)).contains("belongs to the table " + live.table(), "--table " + other.table());
         assertThat(adopt("--force"))
-                .isEqualTo(new CommandResult(0, "The bucket now belongs to the table " + other.table() + ".\n", ""));
+                .isEqualTo(new CommandResult(
+                        0,
+                        "The table " + live.table() + " is retired.\nThe bucket now belongs to the table "
+                                + other.table() + ".\n",
+                        ""));
         assertThat(maintain(other)).isEmpty();
         assertThat(maintain(live)).contains("belongs to the table " + other.table());
     }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,31 +85,43 @@ class RepairCommandIT {
     }
 
     @Test
-    void adoptionWithMissingObjectsWarnsAndAsksOnlyOnATerminal() {
-        String advice = "`tidemark repair --from-table " + live.table() + "`";
-        assertThat(run("adopt-bucket").err()).contains("refers to no object", advice);
-        assertThat(run("repair", "--yes", "--from-table=" + live.table()).status())
-                .isEqualTo(1);
-        Map<ItemKey, Item> before = AwsTestEndpoint.scan(restored);
+    void adoptionWithMissingObjectsChangesNothingAndPrintsTheRepair() {
+        List<Map<ItemKey, Item>> before = List.of(AwsTestEndpoint.scan(live), AwsTestEndpoint.scan(restored));
 
-        CommandResult declined = adoptOnTerminal("n\n");
-
-        assertThat(declined.err()).containsSubsequence("Warning:", advice, "[y/N]");
-        assertThat(declined.status()).isEqualTo(1);
-        assertThat(AwsTestEndpoint.scan(restored)).isEqualTo(before);
-        for (CommandResult adopted : List.of(run("adopt-bucket"), adoptOnTerminal("", "--yes"))) {
-            assertThat(adopted.status()).isZero();
-            assertThat(adopted.err()).startsWith("Warning:").doesNotContain("[y/N]");
+        for (CommandResult refused :
+                List.of(run("adopt-bucket"), run("adopt-bucket", "--force"), adoptOnTerminal("", "--yes"))) {
+            assertThat(refused.status()).isEqualTo(1);
+            assertThat(refused.err())
+                    .contains(
+                            "missing objects",
+                            "tidemark repair --table " + restored.table(),
+                            "--from-table " + live.table());
         }
-        assertThat(adoptOnTerminal("y\n").status()).isZero();
+        assertThat(List.of(AwsTestEndpoint.scan(live), AwsTestEndpoint.scan(restored)))
+                .isEqualTo(before);
     }
 
     @Test
-    void adoptionAfterTheRepairNeitherWarnsNorAsks() {
+    void adoptionAfterTheRepairAsksOnATerminal() {
         run("repair", "--yes", "--from-table=" + live.table(), "--give-up");
 
-        assertThat(adoptOnTerminal(""))
-                .isEqualTo(new CommandResult(0, "The bucket now belongs to the table " + restored.table() + ".\n", ""));
+        assertThat(adoptOnTerminal("n\n").status()).isEqualTo(1);
+        assertThat(adoptOnTerminal("y\n").out())
+                .contains(live.table() + " is retired", "belongs to the table " + restored.table());
+    }
+
+    @Test
+    void bucketWithoutAMarkIsRepairedAfterAForcedAdoption() {
+        String empty = "--bucket=" + restored.bucket();
+        String[] table = {"--endpoint=" + live.endpoint().orElseThrow(), "--table=" + restored.table(), empty, "--yes"};
+        Function<String, String[]> with =
+                option -> Stream.concat(Stream.of(table), Stream.of(option)).toArray(String[]::new);
+
+        assertThat(CommandResult.of("repair", with.apply("--give-up")).err()).contains("adopt-bucket --force");
+        assertThat(CommandResult.of("adopt-bucket", with.apply("--force")).err())
+                .contains("tidemark repair");
+        assertThat(CommandResult.of("repair", with.apply("--give-up")).status()).isZero();
+        assertThat(CommandResult.of("adopt-bucket", table).status()).isZero();
     }
 
     private CommandResult adoptOnTerminal(String typed, String... options) {

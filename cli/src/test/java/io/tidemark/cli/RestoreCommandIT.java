@@ -1,9 +1,9 @@
 package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
-import io.tidemark.cost.SharedUsage;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.StoreLayout;
@@ -454,15 +454,61 @@ class RestoreCommandIT {
     }
 
     @Test
-    void adoptionWarnsOfAServerOnTheOldTable() {
+    void serverOnTheOldTableAcknowledgesNothingAfterTheSwitchAndGoingBackRevivesIt() throws Exception {
         writeToBothPartitions();
         String restored = copyTable("restored", TIME);
-        new SharedUsage(stores.items(), Clock.systemUTC(), "forgotten").publish("{}");
+        try (LocalServer forgotten = serverOn(live.table())) {
+            String record = "{\"partition_id\":0,\"value\":{\"type\":\"JSON\",\"data\":1}}";
+            assertThat(post(forgotten, "/orders/records", record).body()).contains("\"offset\":500");
 
-        CommandResult adopted = run("adopt-bucket", restored);
+            assertThat(run("adopt-bucket", restored).out()).contains(live.table() + " is retired");
 
-        assertThat(adopted.status()).isZero();
-        assertThat(adopted.err()).contains("a server has used the table " + live.table());
+            assertThat(List.of(
+                            post(forgotten, "/orders/records", record),
+                            post(forgotten, "", "{\"topic_name\":\"new\"}")))
+                    .allSatisfy(refused -> {
+                        assertThat(refused.statusCode()).isGreaterThanOrEqualTo(500);
+                        assertThat(refused.body()).contains("is retired", restored);
+                    });
+            assertThatThrownBy(() -> serverOn(live.table())).hasMessageContaining("is retired");
+            try (LocalServer next = serverOn(restored)) {
+                assertThat(post(next, "/orders/records", record).body()).contains("\"offset\":502");
+            }
+            assertThat(run("adopt-bucket", live.table()).out()).contains(restored + " is retired");
+            assertThat(post(forgotten, "/orders/records", record).body()).contains("\"offset\":504");
+        }
+        assertThat(run("audit", live.table(), "--deep").out()).contains("findings  none");
+    }
+
+    @Test
+    void adoptionAfterThePauseChangesNothingAndPrintsTheRestoreThatRepairs() {
+        writeToBothPartitions();
+        String restored = copyTable("restored", TIME);
+        maintain(3);
+        Map<ItemKey, Item> before = AwsTestEndpoint.scan(live);
+
+        CommandResult refused = run("adopt-bucket", restored);
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(AwsTestEndpoint.scan(live)).isEqualTo(before);
+        CommandResult repaired = runPrinted(new CommandResult(1, refused.err(), ""), "restore --table " + live.table());
+        assertThat(repaired.out()).contains("repaired  orders-0").doesNotContain("lost:");
+        assertThat(runPrinted(repaired, "adopt-bucket").status()).isZero();
+    }
+
+    @Test
+    void onlyATableThatDoesNotExistCountsAsDeleted() {
+        writeToBothPartitions();
+        String restored = copyTable("restored", TIME);
+        try (FaultProxy proxy = new FaultProxy(live.endpoint().orElseThrow())) {
+            proxy.deny("UpdateItem");
+            assertThat(run(proxy.uri(), "adopt-bucket", restored).status()).isEqualTo(1);
+        }
+        AwsTestEndpoint.deleteTable(live);
+
+        assertThat(run("adopt-bucket", restored).out())
+                .isEqualTo("The bucket now belongs to the table " + restored + ".\n");
+        assertThat(run("audit", restored, "--deep").out()).contains("findings  none");
     }
 
     private LocalServer serverOn(String table) throws StartupException {

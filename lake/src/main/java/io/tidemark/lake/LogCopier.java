@@ -13,6 +13,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -111,7 +112,7 @@ final class LogCopier {
         try (file) {
             List<Integer> behind = mostBehind(ends);
             while (!behind.isEmpty()) {
-                fetch(behind, file);
+                fetch(behind, ends, file);
                 behind = mayGoOn() ? mostBehind(ends) : List.of();
             }
             return new Copied(file.finish(), next, gaps, batchBytes, converter.rowsWithError(), lacksColumns);
@@ -135,7 +136,7 @@ final class LogCopier {
                 .toList();
     }
 
-    private void fetch(List<Integer> partitions, ParquetFile file) {
+    private void fetch(List<Integer> partitions, List<PartitionOffsets> ends, ParquetFile file) {
         List<FetchRequest> requests = partitions.stream()
                 .map(partition -> new FetchRequest(
                         new TopicPartition(topic, partition),
@@ -149,7 +150,7 @@ final class LogCopier {
         List<FetchResult> results = log.fetch(requests, BYTES_PER_FETCH, ByteBuffer::allocate);
         converter.forgetMissingSchemas();
         for (int i = 0; i < results.size() && lacksColumns.isEmpty() && (next.equals(before) || mayGoOn()); i++) {
-            take(partitions.get(i), results.get(i), file);
+            take(partitions.get(i), results.get(i), ends.get(partitions.get(i)).dropped(), file);
         }
         if (next.equals(before) && !hasStoreFailed && lacksColumns.isEmpty()) {
             throw new TableException("Cannot read partition " + partitions.get(0) + " of the topic: it has nothing at"
@@ -157,16 +158,16 @@ final class LogCopier {
         }
     }
 
-    private void take(int partition, FetchResult result, ParquetFile file) {
+    private void take(int partition, FetchResult result, DroppedOffsets dropped, ParquetFile file) {
         long from = next.get(partition);
         if (result instanceof FetchedBatches fetched) {
             next.set(partition, write(partition, from, fetched, file));
-            countCompacted(partition, from, fetched.batches());
+            countCompacted(partition, from, fetched.batches(), dropped);
         } else if (result instanceof FetchResult.OutOfRange range) {
             if (from >= range.logStartOffset()) {
                 throw unreadable(partition, range.details());
             }
-            gaps.add(new Gap(partition, from, range.logStartOffset(), range.logStartOffset() - from));
+            note(new Gap(partition, from, range.logStartOffset(), dropped.keptBetween(from, range.logStartOffset())));
             next.set(partition, range.logStartOffset());
         } else {
             if (batchBytes == 0) {
@@ -222,7 +223,7 @@ final class LogCopier {
     }
 
     /** Each offset has a record or a marker until it is compacted. A batch counts for the copy that enters it. */
-    private void countCompacted(int partition, long from, List<StoredBatch> batches) {
+    private void countCompacted(int partition, long from, List<StoredBatch> batches, DroppedOffsets dropped) {
         long first = Math.max(
                 from, partition < bounds.firstEnds().size() ? bounds.firstEnds().get(partition) : 0);
         long to = next.get(partition);
@@ -230,13 +231,18 @@ final class LogCopier {
         long count = 0;
         for (StoredBatch batch : batches) {
             if (batch.baseOffset() < to) {
-                count += batch.baseOffset() < first ? 0 : batch.lastOffset() + 1 - checked - batch.recordCount();
+                count += batch.baseOffset() < first
+                        ? 0
+                        : dropped.keptBetween(checked, batch.lastOffset() + 1) - batch.recordCount();
                 checked = Math.max(checked, batch.lastOffset() + 1);
             }
         }
-        count += Math.max(0, to - checked);
-        if (count > 0) {
-            gaps.add(new Gap(partition, first, Math.max(to, checked), count));
+        note(new Gap(partition, first, Math.max(to, checked), count + dropped.keptBetween(checked, to)));
+    }
+
+    private void note(Gap gap) {
+        if (gap.count() > 0) {
+            gaps.add(gap);
         }
     }
 

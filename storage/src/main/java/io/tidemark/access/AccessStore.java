@@ -5,6 +5,7 @@ import io.tidemark.layout.AclItem;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.UserItem;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemStore;
@@ -177,7 +178,11 @@ public final class AccessStore {
     private void announce() {
         // An update can add only to a number that exists.
         items.put(AccessVersion.key(), new AccessVersion(0).encode(), List.of(ItemFormatVersion.absentCondition()));
-        items.update(AccessVersion.key(), AccessVersion.increment());
+        if (items.update(AccessVersion.key(), AccessVersion.increment())
+                instanceof ConditionalWriteResult.ConditionFailed<Item> failed) {
+            // This throws in a retired table.
+            failed.current().ifPresent(AccessVersion::decode);
+        }
     }
 
     private void checkRoom(long added) {

@@ -25,6 +25,7 @@ import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -405,7 +406,11 @@ final class PartitionDeliveryWorker {
 
         /** Skips records that were deleted before their delivery: moves the delivery position to the log start. */
         private Optional<SubscriptionCursor> skipTo(long logStart, SubscriptionCursor cursor) {
-            long skipped = Math.max(0, logStart - cursor.next());
+            long skipped = reader.heads()
+                    .cachedOrRead(id.partition())
+                    .map(seen -> seen.head().offsets().dropped())
+                    .orElse(DroppedOffsets.NONE)
+                    .keptBetween(cursor.next(), logStart);
             LOG.warn(
                     "records were deleted before they were delivered, topic={} partition={} subscription={} offsets={}",
                     subscription.topic(),

@@ -26,6 +26,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.RedriveStore;
 import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
@@ -187,13 +188,14 @@ public final class SubscriptionService {
         PartitionHead head = snapshot.head();
         long next = Math.max(cursor.next(), snapshot.logStartOffset());
         long end = cursor.end(head);
-        long lag = next < end ? Math.max(0, EndOfRecordsFinder.find(partition, snapshot, end) - next) : 0;
+        DroppedOffsets dropped = head.offsets().dropped();
+        long lag = next < end ? dropped.keptBetween(next, EndOfRecordsFinder.find(partition, snapshot, end)) : 0;
         Instant now = environment.clock().instant();
         Optional<Duration> behind = lag > 0 ? SubscriptionDeliveryStarter.lag(cursor, snapshot, now) : Optional.empty();
         // Deleted offsets count as skipped before a delivery has stored that, unless a running call can have them.
         boolean isRunning =
                 cursor.lease().filter(held -> held.end().isAfter(now)).isPresent();
-        long deleted = cursor.next() < end && !isRunning ? next - cursor.next() : 0;
+        long deleted = cursor.next() < end && !isRunning ? dropped.keptBetween(cursor.next(), next) : 0;
         Totals totals =
                 new Totals(cursor.totals().skipped() + deleted, cursor.totals().deadLetters());
         return new SubscriptionStatus.Progress(partition.partition(), cursor.with(totals), lag, behind);

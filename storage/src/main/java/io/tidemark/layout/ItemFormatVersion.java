@@ -3,6 +3,7 @@ package io.tidemark.layout;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
+import java.util.Optional;
 
 /**
  * The format version of stored items, also called layout version. Each item has it in the attribute {@code v}. It is
@@ -21,9 +22,15 @@ public final class ItemFormatVersion {
     /** The version of what only a release with swaps may use; see {@link SwapItem}. */
     public static final long SWAPS = 5;
 
+    /** Is added to the version of items in a table that must acknowledge nothing. They also get {@link #SUCCESSOR}. */
+    public static final long RETIRED = 1_000;
+
+    /** The name of the table that a retired one gives way to. */
+    public static final AttributePath SUCCESSOR = AttributePath.of("successor");
+
     static final String ATTRIBUTE = "v";
 
-    static final AttributePath PATH = AttributePath.of(ATTRIBUTE);
+    public static final AttributePath PATH = AttributePath.of(ATTRIBUTE);
 
     private ItemFormatVersion() {}
 
@@ -54,6 +61,12 @@ public final class ItemFormatVersion {
     static AttributeReader read(String name, Item item, long newest) {
         AttributeReader attributes = new AttributeReader(name, item);
         long version = attributes.number(ATTRIBUTE);
+        Optional<String> successor = version > RETIRED ? attributes.optionalText(SUCCESSOR) : Optional.empty();
+        if (successor.isPresent()) {
+            throw new UnreadableItemException(
+                    "This table is retired, because a restore hands its bucket to the table " + successor.get()
+                            + ". Use that table, once `tidemark adopt-bucket` has ended. If that command has stopped, run it again.");
+        }
         if (version > newest) {
             throw tooNew(name, version, newest);
         }

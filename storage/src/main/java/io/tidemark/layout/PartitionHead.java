@@ -8,11 +8,13 @@ import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The current state of a partition. Its item has the sort key {@code H}. Each change of a partition is committed by one
@@ -40,6 +42,7 @@ public record PartitionHead(
     public static final AttributePath MERGED = AttributePath.of("merged");
     public static final AttributePath CLEANED = AttributePath.of("cleaned");
     public static final AttributePath ERASED = AttributePath.of("erased");
+    private static final AttributePath DROPPED = AttributePath.of("void");
     public static final AttributePath TAIL = AttributePath.of("tail");
     public static final AttributePath MAX_TIMESTAMP = AttributePath.of("maxTs");
     public static final AttributePath INDEX = AttributePath.of("index");
@@ -79,10 +82,12 @@ public record PartitionHead(
      * @param cleaned the offset below which all segments are compacted
      * @param erased all {@link ErasureOrders} that the partition has ever had lie below this offset. A head without any does
      *     not store it.
+     * @param dropped is stored as one list with the bounds of all ranges, unless there is none
      */
-    public record Offsets(long low, long high, long sealed, long merged, long cleaned, long erased) {
+    public record Offsets(
+            long low, long high, long sealed, long merged, long cleaned, long erased, DroppedOffsets dropped) {
         public Offsets(long low, long high, long sealed, long merged, long cleaned) {
-            this(low, high, sealed, merged, cleaned, 0);
+            this(low, high, sealed, merged, cleaned, 0, DroppedOffsets.NONE);
         }
 
         /** Returns the offset below which a compaction or an erasure may have removed records. */
@@ -189,6 +194,20 @@ public record PartitionHead(
                 .build();
     }
 
+    /** Returns the update that commits an empty segment up to {@code end}, if nothing has been appended or merged meanwhile. */
+    public ItemUpdate dropUpTo(long end) {
+        return ItemUpdate.builder()
+                .when(ItemFormatVersion.currentCondition())
+                .when(ItemCondition.equal(HIGH, ItemValue.of(offsets.high())))
+                .when(ItemCondition.equal(MERGED, ItemValue.of(offsets.merged())))
+                .set(HIGH, ItemValue.of(end))
+                .set(SEALED, ItemValue.of(end))
+                .set(MERGED, ItemValue.of(end))
+                .set(CLEANED, ItemValue.of(Math.max(offsets.cleaned(), CLEANED_FOR_GAPS)))
+                .set(DROPPED, encode(offsets.dropped().plus(offsets.high(), end)))
+                .build();
+    }
+
     public static AttributePath producer(long producerId) {
         return ProducerStateCodec.state(producerId);
     }
@@ -264,6 +283,9 @@ public record PartitionHead(
         if (offsets.erased() > 0) {
             item.set(ERASED, ItemValue.of(offsets.erased()));
         }
+        if (!offsets.dropped().ranges().isEmpty()) {
+            item.set(DROPPED, encode(offsets.dropped()));
+        }
         return item.set(LOW, ItemValue.of(offsets.low()))
                 .set(HIGH, ItemValue.of(offsets.high()))
                 .set(SEALED, ItemValue.of(offsets.sealed()))
@@ -284,6 +306,25 @@ public record PartitionHead(
                 .build();
     }
 
+    private static ItemValue encode(DroppedOffsets dropped) {
+        return new ItemValue.Sequence(dropped.ranges().stream()
+                .flatMap(range -> Stream.of(ItemValue.of(range.from()), ItemValue.of(range.to())))
+                .toList());
+    }
+
+    private static DroppedOffsets decodeDropped(AttributeReader attributes) {
+        DroppedOffsets dropped = DroppedOffsets.NONE;
+        List<ItemValue> bounds =
+                attributes.item().valueAt(DROPPED).isPresent() ? attributes.list(DROPPED.attribute()) : List.of();
+        for (int i = 1; i < bounds.size(); i += 2) {
+            if (!(bounds.get(i - 1) instanceof ItemValue.Number from && bounds.get(i) instanceof ItemValue.Number to)) {
+                throw attributes.damaged(DROPPED.attribute(), "a list of offsets");
+            }
+            dropped = dropped.plus(from.value(), to.value());
+        }
+        return dropped;
+    }
+
     public static PartitionHead decode(ItemKey key, Item item) {
         AttributeReader attributes =
                 ItemFormatVersion.read("head of " + key.partitionKey(), item, ItemFormatVersion.NEWEST);
@@ -294,7 +335,8 @@ public record PartitionHead(
                         attributes.number(SEALED),
                         attributes.number(MERGED),
                         attributes.number(CLEANED),
-                        attributes.numberOrZero(ERASED.attribute())),
+                        attributes.numberOrZero(ERASED.attribute()),
+                        decodeDropped(attributes)),
                 attributes.list(TAIL.attribute()).stream()
                         .map(element -> reference(attributes, element))
                         .toList(),

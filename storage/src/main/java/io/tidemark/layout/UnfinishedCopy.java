@@ -48,8 +48,11 @@ public record UnfinishedCopy(String bucket, long fingerprint, Phase phase, long 
         TOPICS
     }
 
+    /** @throws UnreadableItemException if the table is retired, for which it has an item with the same key */
     public static boolean isIn(ItemStore items) {
-        return items.get(KEY).isPresent();
+        return items.get(KEY)
+                .map(item -> ItemFormatVersion.read("mark of an unfinished copy", item))
+                .isPresent();
     }
 
     /**

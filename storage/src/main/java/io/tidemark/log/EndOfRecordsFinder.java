@@ -63,7 +63,9 @@ public final class EndOfRecordsFinder {
     private long inBatches(long end) {
         long to = end;
         for (long size = 2; to > snapshot.logStartOffset(); size *= WINDOW_GROWTH) {
-            long from = Math.max(snapshot.logStartOffset(), to - size);
+            long from = Math.max(
+                    snapshot.logStartOffset(),
+                    snapshot.head().offsets().dropped().before(to, size));
             Optional<Long> found;
             try {
                 found = inWindow(from, to);

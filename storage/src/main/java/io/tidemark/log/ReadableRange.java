@@ -9,6 +9,6 @@ public record ReadableRange(PartitionOffsets offsets, long endOfRecords) {
 
     /** Returns the lag of a reader that continues at this offset. Deleted records do not count. */
     public long lagOf(long nextOffset) {
-        return Math.max(0, endOfRecords - Math.max(nextOffset, offsets.logStartOffset()));
+        return offsets.dropped().keptBetween(Math.max(nextOffset, offsets.logStartOffset()), endOfRecords);
     }
 }

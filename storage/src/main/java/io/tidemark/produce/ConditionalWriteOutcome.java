@@ -27,6 +27,8 @@ public sealed interface ConditionalWriteOutcome {
         UNFINISHED,
         /** The condition's offset is above the high watermark, which is the offset. */
         ABOVE_END,
+        /** The writer has seen records that a restore has dropped. The offset is the high watermark. */
+        DROPPED,
         /** Records that may count were deleted. The offset is the log start. */
         DELETED
     }

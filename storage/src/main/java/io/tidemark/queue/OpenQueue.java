@@ -49,7 +49,7 @@ record OpenQueue(Topic topic, GroupId group, QueueEntry entry, GroupConfig confi
 
     SharePlan plan(ShareItem share, PartitionOffsets offsets, long nowMs, RandomGenerator random) {
         OffsetRange log = new OffsetRange(offsets.logStartOffset(), offsets.end(isolation()));
-        return new SharePlan(share, log, rules(), nowMs, random);
+        return new SharePlan(share, log, offsets.dropped(), rules(), nowMs, random);
     }
 
     ShareRules rules() {

@@ -34,8 +34,8 @@ public record QueueStatus(
         static Partition of(int partition, PartitionHead.Offsets log, ShareItem share, long waiting) {
             long next = Math.max(share.next(), log.low());
             long start = next;
-            long lag = Math.max(0, log.high() - next);
-            long skipped = share.skipped() + next - share.next();
+            long lag = log.dropped().keptBetween(next, log.high());
+            long skipped = share.skipped() + log.dropped().keptBetween(share.next(), next);
             long held = 0;
             long dead = 0;
             for (Lease lease : share.leases().values()) {

@@ -7,6 +7,7 @@ import io.tidemark.layout.Mark.State;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.layout.ShareUpdate;
 import io.tidemark.queue.Acknowledgement.Result;
+import io.tidemark.topic.DroppedOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +47,7 @@ final class SharePlan {
 
     private final ShareItem item;
     private final OffsetRange log;
+    private final DroppedOffsets dropped;
     private final ShareRules rules;
     private final long nowMs;
     private final RandomGenerator random;
@@ -62,9 +64,16 @@ final class SharePlan {
     }
 
     /** @param log from the log start to the end that this queue may read */
-    SharePlan(ShareItem item, OffsetRange log, ShareRules rules, long nowMs, RandomGenerator random) {
+    SharePlan(
+            ShareItem item,
+            OffsetRange log,
+            DroppedOffsets dropped,
+            ShareRules rules,
+            long nowMs,
+            RandomGenerator random) {
         this.item = item;
         this.log = log;
+        this.dropped = dropped;
         this.rules = rules;
         this.nowMs = nowMs;
         this.random = random;
@@ -236,7 +245,7 @@ final class SharePlan {
 
     /** Moves {@code next} over deleted offsets, and over a range that has no records. Call it before {@link #acquire}. */
     void jumpOver(OffsetRange empty) {
-        count(QueueEvent.SKIPPED, log.from() - start);
+        count(QueueEvent.SKIPPED, dropped.keptBetween(start, log.from()));
         start = empty.skip(Math.max(start, log.from()));
     }
 

@@ -17,6 +17,9 @@ record SharedPartition(OpenQueue queue, int number, PartitionHead head, ShareIte
 
     static PartitionOffsets offsetsOf(PartitionHead head) {
         return new PartitionOffsets(
-                head.offsets().low(), head.lastStableOffset(), head.offsets().high());
+                head.offsets().low(),
+                head.lastStableOffset(),
+                head.offsets().high(),
+                head.offsets().dropped());
     }
 }

@@ -51,6 +51,7 @@ public final class ConflictSearch implements ConditionCheck {
     private final Set<Bytes> keys;
     private final ReadBudget budget;
     private final KeySearch search;
+    private final long conditionOffset;
     private long checkedUpTo;
     private long readBytes;
     private boolean readsSingleBlocks;
@@ -69,6 +70,7 @@ public final class ConflictSearch implements ConditionCheck {
         this.reader = reader;
         this.clock = clock;
         this.partition = partition;
+        this.conditionOffset = offset;
         this.checkedUpTo = offset;
         this.keys = keys;
         this.budget = budget;
@@ -100,8 +102,8 @@ public final class ConflictSearch implements ConditionCheck {
     @Override
     public boolean checkPart(PartitionHead head) {
         long end = head.offsets().high();
-        if (checkedUpTo > end) {
-            refuse(Reason.ABOVE_END, end);
+        if (checkedUpTo > end || head.offsets().dropped().isDroppedEnd(conditionOffset)) {
+            refuse(checkedUpTo > end ? Reason.ABOVE_END : Reason.DROPPED, end);
             return false;
         }
         try {

@@ -347,7 +347,9 @@ final class PartitionScanner {
         unread = unread.within(0, LogStretch.endOf(snapshot, query.selection().isolation()));
         Offsets deleted = unread.within(0, snapshot.logStartOffset());
         if (deleted.contains(unread.next())) {
-            lost.add(new RangePage.LostOffsets(partition, deleted.from(), deleted.end()));
+            if (snapshot.head().offsets().dropped().keptBetween(deleted.from(), deleted.end()) > 0) {
+                lost.add(new RangePage.LostOffsets(partition, deleted.from(), deleted.end()));
+            }
             unread = unread.after(deleted.from(), deleted.end() - 1);
         }
         if (!unread.isEmpty()) {

@@ -8,8 +8,7 @@ final class RestoredLogException extends RuntimeException {
 
     RestoredLogException(String place) {
         super("The cursor or page token is above the log's end: it reaches " + place + ". The log was probably restored"
-                + " from a backup, and new records use these offsets again. Leave it out, and start again at a time"
-                + " before the backup.");
+                + " from a backup. Leave it out, and start again at a time before the backup.");
     }
 
     <T> ResultOrError<T> refusal() {

@@ -179,11 +179,11 @@ public final class LogRepair {
         if (!ownership.hasEverOwned()) {
             throw new RepairException(
                     "nothing shows that this bucket has ever belonged to this table. Check both names."
-                            + " If they are right, run `tidemark adopt-bucket` first.");
+                            + " If they are right, run `tidemark adopt-bucket --force` first.");
         }
     }
 
-    /** Each adoption gives a table a new id. After it, the table uses offsets again that had other records before. */
+    /** Each adoption gives a table a new id. Before 0.12.0, the table then used offsets again that had other records before. */
     private static void requireSameHistory(ItemStore table, ItemStore oldTable, BucketOwnership ownership) {
         List<BucketMark> marks = ownership.readAllMarks();
         Optional<String> id = TableIdItem.read(table);

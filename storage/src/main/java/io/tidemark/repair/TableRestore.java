@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
 
@@ -43,6 +45,17 @@ public record TableRestore(String table, String purpose, Instant time) {
         checksum.update(table.getBytes(StandardCharsets.UTF_8));
         String end = "-%08x%s".formatted(checksum.getValue(), suffix);
         return table.substring(0, MAX_NAME_LENGTH - end.length()) + end;
+    }
+
+    /** Returns the restore that has made a table with this name from another one, if the name shows that. */
+    public static Optional<TableRestore> ofNewTable(String newTable, String table, String purpose) {
+        try {
+            Instant time = IN_NAME.parse(newTable.substring(newTable.lastIndexOf('-') + 1), Instant::from);
+            return Optional.of(new TableRestore(table, purpose, time))
+                    .filter(restore -> restore.newTable().equals(newTable));
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
     }
 
     /**

@@ -80,6 +80,11 @@ public final class BucketOwnership {
         return otherMark().map(BucketMark::tableName).filter(other -> !other.isEmpty() && !other.equals(name()));
     }
 
+    /** Returns whether the bucket's mark names this table. Only reads. */
+    public boolean isOwner() {
+        return readMark().filter(this::namesThisTable).isPresent();
+    }
+
     private Optional<BucketMark> otherMark() {
         return items.tableName().flatMap(name -> readMark()).filter(mark -> !namesThisTable(mark));
     }

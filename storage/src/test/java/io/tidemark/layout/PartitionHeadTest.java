@@ -11,10 +11,12 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PartitionHeadTest {
@@ -40,6 +42,20 @@ final class PartitionHeadTest {
         assertThat(new StoredItemExample(PartitionHead.key(PARTITION), HEAD.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(PartitionHead.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(HEAD);
+    }
+
+    @Test
+    void droppedOffsetsAreOneListOfBounds() {
+        Item item = GOLDEN.with(
+                "void",
+                new ItemValue.Sequence(
+                        Stream.of(2L, 6L, 20L, 30L).map(ItemValue::of).toList()));
+
+        PartitionHead head = PartitionHead.decode(GOLDEN.key(), item);
+
+        assertThat(head.offsets().dropped())
+                .isEqualTo(DroppedOffsets.NONE.plus(2, 6).plus(20, 30));
+        assertThat(head.encode()).isEqualTo(item);
     }
 
     @Test

@@ -27,7 +27,6 @@ final class ServerRegistrationItemTest {
     }
 
     private static ServerRegistrationItem server(Optional<String> rack) {
-        return new ServerRegistrationItem(
-                2, "10.0.0.5", 9092, "process", 7, Optional.empty(), Optional.empty(), rack);
+        return new ServerRegistrationItem(2, "10.0.0.5", 9092, "process", 7, Optional.empty(), Optional.empty(), rack);
     }
 }

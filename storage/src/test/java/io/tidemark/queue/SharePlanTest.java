@@ -13,6 +13,7 @@ import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.Mark;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.layout.ShareUpdate;
+import io.tidemark.topic.DroppedOffsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -297,7 +298,7 @@ final class SharePlanTest {
 
     private SharePlan plan(Map<LeaseToken, Lease> leases) {
         ShareItem item = new ShareItem(1, EPOCH, NEXT, leases, leases.size(), ShareItem.spanOf(leases.values()), 0, 0);
-        return new SharePlan(item, log, rules, NOW_MS, new Random(1));
+        return new SharePlan(item, log, DroppedOffsets.NONE, rules, NOW_MS, new Random(1));
     }
 
     private static Acknowledgement acknowledgement(Acknowledgement.Type type, String range, Optional<String> named) {

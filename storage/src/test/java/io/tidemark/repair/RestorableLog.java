@@ -167,6 +167,19 @@ final class RestorableLog {
         new BucketOwnership(bucket(StoreInterceptor.NONE), table(StoreInterceptor.NONE)).adopt(environment());
     }
 
+    LogSwitch switcher(StoreInterceptor calls) {
+        return new LogSwitch(bucket(calls), table(calls), environment());
+    }
+
+    /** The old table is empty if it is deleted. */
+    void switchFrom(Optional<RestorableLog> old) {
+        switchFrom(old, StoreInterceptor.NONE);
+    }
+
+    void switchFrom(Optional<RestorableLog> old, StoreInterceptor calls) {
+        switcher(calls).adopt(old.map(log -> log.table(calls)));
+    }
+
     PartitionHead head() {
         return env.head(partition);
     }
@@ -191,6 +204,15 @@ final class RestorableLog {
     void append(List<NewRecord> records) {
         Bytes batch = BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
         remember(batch, TestEnvironment.produce(process(), ORDERS, batch));
+    }
+
+    /** Returns the offset of a new record, if the process acknowledges it. */
+    Optional<Long> tryAppend(Tidemark process) {
+        Bytes batch =
+                BatchWriter.write(List.of(record("k1", 10)), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
+        return Optional.of(TestEnvironment.produce(process, ORDERS, batch))
+                .filter(answer -> answer instanceof ResultOrError.Success)
+                .map(answer -> remember(batch, answer));
     }
 
     void appendIn(ProducerEpoch transaction, int valueBytes, String key) {

@@ -3,23 +3,33 @@ package io.tidemark.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Tidemark;
+import io.tidemark.layout.TableIdItem;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -54,7 +64,8 @@ final class RestoreSimulationTest {
                     assertRepaired(restored, Optional.of(live), backup.records(), restored.repair(Optional.of(live)));
                 }
                 restored.assertCanBeCopied();
-                restored.adopt();
+                restored.switchFrom(Optional.of(live));
+                restored.assertSound();
                 live = restored;
             }
             live.live(3);
@@ -122,9 +133,114 @@ final class RestoreSimulationTest {
         });
     }
 
-    /** Returns whether the repair came to this write, and was killed there. */
+    @Test
+    void switchThatIsKilledAtAnyWriteUsesNoOffsetTwice() throws InterruptedException {
+        SeededTestRunner.forEach(2, 8, seed -> {
+            for (FaultInjector.Stop stop : FaultInjector.Stop.values()) {
+                int write = 1;
+                while (switchBesideStaleClients(seed, write, stop)) {
+                    write++;
+                }
+                assertThat(write).isGreaterThan(20);
+            }
+        });
+    }
+
+    /**
+     * Kills a switch. At random, the operator then first gives up and lets the old table go on. After the switch, the operator goes
+     * back, and that is killed too. Returns whether a switch came to this write.
+     */
+    private static boolean switchBesideStaleClients(long seed, int write, FaultInjector.Stop stop) {
+        Random history = new Random(seed * 0x9E3779B97F4A7C15L);
+        RestorableLog live = new RestorableLog(seed, "delete");
+        live.adopt();
+        liveAtRandom(live, history, 6, 0);
+        live.append(RestorableLog.LARGE, "last");
+        live.process().initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1)));
+        RestorableLog restored = live.restoreAs("restored");
+        Random random = new Random(history.nextLong() + write);
+        StaleClients clients = new StaleClients(live, random);
+        live.append(10, "dropped");
+
+        boolean wasKilled =
+                isKilledAtWrite(write, stop, kill -> restored.switchFrom(Optional.of(live), clients.beside(kill)));
+        if (!restored.switcher(StoreInterceptor.NONE).ownership().isOwner() && random.nextBoolean()) {
+            Optional<String> id = TableIdItem.read(live.env.items());
+            live.switchFrom(Optional.empty());
+            assertThat(TableIdItem.read(live.env.items())).isEqualTo(id);
+            live.append(10, "dropped");
+            live.assertSound();
+        }
+        restored.switchFrom(Optional.of(live), clients.beside(new FaultInjector()));
+        clients.assertGoOnIn(restored);
+
+        StaleClients later = new StaleClients(restored, random);
+        wasKilled |= isKilledAtWrite(write, stop, kill -> live.switchFrom(Optional.of(restored), later.beside(kill)));
+        live.switchFrom(Optional.of(restored));
+        later.assertGoOnIn(live);
+        return wasKilled;
+    }
+
+    /** A writer and a reader of the old table that nobody has stopped. */
+    private static final class StaleClients {
+        private final RestorableLog old;
+        private final Random random;
+        private final Tidemark process;
+        private final Set<Long> positions = new HashSet<>();
+
+        StaleClients(RestorableLog old, Random random) {
+            this.old = old;
+            this.random = random;
+            this.process = old.process();
+            positions.add(old.head().offsets().high());
+        }
+
+        StoreInterceptor beside(FaultInjector kill) {
+            return new StoreInterceptor() {
+                @Override
+                public <T> T intercept(StoreCall call, Supplier<T> action) {
+                    if (random.nextInt(call.isWrite() ? 2 : 10) == 0) {
+                        old.tryAppend(process).ifPresent(offset -> positions.add(offset + 1));
+                        if (TestEnvironment.fetch(
+                                        process,
+                                        RestorableLog.ORDERS,
+                                        Collections.max(positions),
+                                        1 << 20,
+                                        IsolationLevel.READ_UNCOMMITTED)
+                                instanceof FetchedBatches fetched) {
+                            positions.add(fetched.nextOffset());
+                        }
+                    }
+                    return kill.intercept(call, action);
+                }
+            };
+        }
+
+        void assertGoOnIn(RestorableLog next) {
+            assertThat(old.tryAppend(process)).isEmpty();
+            long first = next.tryAppend(next.process()).orElseThrow();
+            assertThat(first).isGreaterThanOrEqualTo(Collections.max(positions));
+            long kept = next.offsets().get(next.offsets().size() - 2) + 1;
+            for (long position : positions.stream().filter(seen -> seen > kept).toList()) {
+                assertThat(next.env
+                                .fetch(RestorableLog.ORDERS, position, 1 << 20)
+                                .batches())
+                        .extracting(StoredBatch::baseOffset)
+                        .containsExactly(first);
+            }
+            next.merge();
+            assertThat(next.offsets()).endsWith(first);
+            next.assertSound();
+        }
+    }
+
     private static boolean repairUntilWrite(
             RestorableLog log, Optional<RestorableLog> old, RepairPlan plan, int write, FaultInjector.Stop stop) {
+        return isKilledAtWrite(write, stop, kill -> log.repairer(old, kill).repair(plan));
+    }
+
+    /** Returns whether the work came to this write, and was killed there. */
+    private static boolean isKilledAtWrite(int write, FaultInjector.Stop stop, Consumer<FaultInjector> work) {
         AtomicInteger writes = new AtomicInteger();
         Consumer<StoreCall> killer = call -> {
             if (call.isWrite() && writes.incrementAndGet() >= write) {
@@ -135,10 +251,10 @@ final class RestoreSimulationTest {
                 ? new FaultInjector().afterEach(killer)
                 : new FaultInjector().beforeEach((call, number) -> killer.accept(call));
         try {
-            log.repairer(old, kill).repair(plan);
+            work.accept(kill);
             return false;
         } catch (IllegalStateException e) {
-            assertThat(e).hasMessage("killed");
+            assertThat(e).hasMessageEndingWith("killed");
             return true;
         }
     }

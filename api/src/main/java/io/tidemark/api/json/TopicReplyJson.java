@@ -112,6 +112,13 @@ public final class TopicReplyJson {
                 .put("last_stable_offset", status.offsets().lastStableOffset())
                 .put("high_watermark", status.offsets().highWatermark())
                 .put("size_bytes", status.sizeBytes());
+        status.offsets()
+                .dropped()
+                .ranges()
+                .forEach(range -> json.withArrayProperty("dropped_offsets")
+                        .addObject()
+                        .put("from_offset", range.from())
+                        .put("to_offset", range.to()));
         Optional.ofNullable(keyIndexes.get(partition))
                 .ifPresent(index -> json.putObject("key_index")
                         .put("indexed", index.indexed())

@@ -108,6 +108,8 @@ public final class WriteConditionJson {
                                 + " Send the same entries with that offset.");
             case ABOVE_END ->
                 new HttpError(41601, lead + " ends at offset " + offset + ", below that of the condition. Read again.");
+            case DROPPED ->
+                new HttpError(41601, lead + " was restored to a time before the condition's offset. Read again.");
             case DELETED ->
                 new HttpError(
                         41602,

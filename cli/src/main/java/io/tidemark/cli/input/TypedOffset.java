@@ -1,5 +1,7 @@
 package io.tidemark.cli.input;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.topic.DroppedOffsets;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -25,12 +27,23 @@ public record TypedOffset(Origin origin, long number) {
     }
 
     /** Returns the offset in a partition with these ends. Only an absolute one can lie outside of them. */
-    public long between(long start, long end) {
+    public long between(long start, long end, DroppedOffsets dropped) {
         return switch (origin) {
             case ZERO -> number;
             case START -> start;
-            case END -> Math.max(start, end + number);
+            case END -> Math.max(start, number == 0 ? end : dropped.before(end, -number));
         };
+    }
+
+    /** Returns the gaps that the API lists for a partition. */
+    public static DroppedOffsets droppedIn(JsonNode partition) {
+        return new DroppedOffsets(partition
+                .path("dropped_offsets")
+                .valueStream()
+                .map(range -> new DroppedOffsets.Range(
+                        range.path("from_offset").asLong(),
+                        range.path("to_offset").asLong()))
+                .toList());
     }
 
     /** Reads the value of an option. */

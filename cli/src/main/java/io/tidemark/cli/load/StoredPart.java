@@ -1,5 +1,7 @@
 package io.tidemark.cli.load;
 
+import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.topic.DroppedOffsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
@@ -15,6 +17,7 @@ final class StoredPart {
     private final String path;
     private final Part.Producer producer;
     private final long end;
+    private final DroppedOffsets dropped;
     private boolean hasGap;
     private Bytes fetched = Bytes.EMPTY;
     private long offset;
@@ -26,6 +29,7 @@ final class StoredPart {
         this.producer = producer;
         this.hasGap = partition.path("log_start_offset").asLong() > offset;
         this.end = partition.path("high_watermark").asLong();
+        this.dropped = TypedOffset.droppedIn(partition);
         this.offset = offset;
     }
 
@@ -47,8 +51,9 @@ final class StoredPart {
             if (fetched.isEmpty()) {
                 fetched = fetch(api, path, offset, FETCH_BYTES);
             }
-            hasGap = fetched.isEmpty() || fetched.asByteBuffer().getLong() > offset;
-            if (hasGap) {
+            long next = fetched.isEmpty() ? end : fetched.asByteBuffer().getLong();
+            hasGap = dropped.keptBetween(offset, next) > 0;
+            if (hasGap || fetched.isEmpty()) {
                 break;
             }
             StoredBatch batch = StoredBatch.at(fetched.asByteBuffer().getLong(), fetched);

@@ -84,11 +84,11 @@ final class GroupSeekCommand implements Runnable {
         }
 
         long skipped() {
-            return Math.max(0, target - position(range, committed));
+            return range.dropped().keptBetween(position(range, committed), target);
         }
 
         long readAgain() {
-            return Math.max(0, position(range, committed) - target);
+            return range.dropped().keptBetween(target, position(range, committed));
         }
 
         JsonNode row() {
@@ -183,7 +183,7 @@ final class GroupSeekCommand implements Runnable {
 
     private long targetOffset(PartitionRange range, GroupOffsets before) {
         if (offset.isPresent()) {
-            return range.require(offset.get().between(range.start(), range.end()));
+            return range.require(offset.get().between(range.start(), range.end(), range.dropped()));
         }
         long position = Move.position(range, before.committed(range));
         return range.nearest(position + Math.min(range.size(), by.orElseThrow()));

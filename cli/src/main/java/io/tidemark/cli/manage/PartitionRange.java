@@ -8,6 +8,8 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.topic.DroppedOffsets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The offsets that a partition has: from {@code start} on, and below {@code end}. */
-record PartitionRange(String topic, int partition, long start, long end) {
+record PartitionRange(String topic, int partition, long start, long end, DroppedOffsets dropped) {
     /** Returns the range of the chosen partition, or those of all partitions. */
     static List<PartitionRange> of(ApiClient api, String topic, Optional<Integer> partition) {
         String path = ApiCall.topicPath(topic) + "/partitions";
@@ -33,7 +35,8 @@ record PartitionRange(String topic, int partition, long start, long end) {
                 topic,
                 status.path("partition_id").asInt(),
                 status.path("log_start_offset").asLong(),
-                status.path("high_watermark").asLong());
+                status.path("high_watermark").asLong(),
+                TypedOffset.droppedIn(status));
     }
 
     /** Throws if there are several partitions, because each has its own offsets. */
@@ -49,7 +52,7 @@ record PartitionRange(String topic, int partition, long start, long end) {
     }
 
     long size() {
-        return end - start;
+        return dropped.keptBetween(start, end);
     }
 
     long nearest(long offset) {

@@ -76,7 +76,7 @@ final class TrimCommand implements Runnable {
 
     private record Cut(PartitionRange range, long before) {
         long records() {
-            return before - range.start();
+            return range.dropped().keptBetween(range.start(), before);
         }
 
         JsonNode row() {
@@ -86,7 +86,7 @@ final class TrimCommand implements Runnable {
                     .put("partition_id", range.partition())
                     .put("log_start_offset", before)
                     .put("deleted", records())
-                    .put("kept", range.end() - before);
+                    .put("kept", range.size() - records());
         }
     }
 
@@ -158,7 +158,7 @@ final class TrimCommand implements Runnable {
                     .println("tidemark: trim does not count from the end, so a negative offset deletes nothing");
             return range.start();
         }
-        return range.require(Math.max(range.start(), typed.between(range.start(), range.end())));
+        return range.require(Math.max(range.start(), typed.between(range.start(), range.end(), range.dropped())));
     }
 
     private void delete(ApiClient api, List<Cut> cuts) {

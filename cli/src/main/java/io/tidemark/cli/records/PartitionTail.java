@@ -6,6 +6,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.topic.DroppedOffsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,6 +26,7 @@ final class PartitionTail {
     private final long start;
     private final long highWatermark;
     private final long end;
+    private final DroppedOffsets dropped;
     private long next;
 
     /** The status is what the API says about the partition. */
@@ -37,6 +39,7 @@ final class PartitionTail {
         this.highWatermark = status.path("high_watermark").asLong();
         this.end = status.path(source.uncommitted ? "high_watermark" : "last_stable_offset")
                 .asLong();
+        this.dropped = TypedOffset.droppedIn(status);
         this.next = end;
     }
 
@@ -70,7 +73,7 @@ final class PartitionTail {
 
     /** Lets {@link #next} go on at this offset. */
     void seek(TypedOffset typed) {
-        long offset = typed.between(start, end);
+        long offset = typed.between(start, end, dropped);
         if (offset < start || offset > highWatermark) {
             throw new CommandFailure("Partition " + partition + " of " + source.topic + " begins at offset " + start
                     + " and ends at " + highWatermark + ", so it has no offset " + offset + ".");
@@ -101,7 +104,7 @@ final class PartitionTail {
         Deque<ReadRecord> found = new ArrayDeque<>();
         long to = end;
         for (long width = count; found.size() < count && to > start; width *= 4) {
-            long from = Math.max(start, to - width);
+            long from = Math.max(start, dropped.before(to, width));
             lastBetween(from, to, count - found.size()).descendingIterator().forEachRemaining(found::addFirst);
             to = from;
         }

@@ -19,6 +19,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3Configuration;
 
@@ -120,6 +121,12 @@ public final class AwsStores implements AutoCloseable {
     /** Works like {@link #checkAccess}, for a process that does not use the bucket. */
     public void checkTableAccess() {
         check("table " + settings.table(), () -> items.get(ANY_ITEM));
+    }
+
+    /** Returns whether DynamoDB has answered that the table does not exist. */
+    public static boolean isMissingTable(Throwable failure) {
+        return failure instanceof ResourceNotFoundException
+                || (failure.getCause() != null && isMissingTable(failure.getCause()));
     }
 
     private static void check(String stores, Runnable reads) {

@@ -7,6 +7,7 @@ import io.tidemark.store.embedded.files.UninterruptibleFile;
 import io.tidemark.store.embedded.objects.DiskObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -55,10 +56,18 @@ final class DataDirectory {
 
     /** Opens a locked directory. Releases the lock if that fails. */
     static DataDirectory open(DataDirectoryLock lock, Start start) {
+        return open(lock.path(), lock::close, start);
+    }
+
+    static DataDirectory open(Path path, Closeable lock, Start start) {
         Deque<Closeable> opened = new ArrayDeque<>();
-        opened.push(lock::close);
+        opened.push(lock);
         try {
-            DataDirectory directory = new DataDirectory(lock.path(), opened);
+            if (Files.exists(path.resolve(DirectoryRestore.COMMITTED))) {
+                throw new DataDirectoryException(
+                        "a restore of data directory " + path + " has stopped: run `tidemark restore` again");
+            }
+            DataDirectory directory = new DataDirectory(path, opened);
             start.run(directory);
             return directory;
         } catch (DamagedFileException e) {
@@ -66,7 +75,7 @@ final class DataDirectory {
             throw new DataDirectoryException(e);
         } catch (IOException e) {
             close(opened);
-            throw new DataDirectoryException("cannot open data directory " + lock.path() + ": " + e, e);
+            throw new DataDirectoryException("cannot open data directory " + path + ": " + e, e);
         } catch (RuntimeException e) {
             close(opened);
             throw e;

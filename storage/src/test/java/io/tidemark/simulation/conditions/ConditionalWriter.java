@@ -167,7 +167,7 @@ final class ConditionalWriter implements Runnable {
             case DELETED ->
                 assertThat(unmet.offset())
                         .isBetween(write.checkedUpTo + 1, env.head(0).offsets().low());
-            case ABOVE_END -> throw new AssertionError(unmet + " for the valid offset " + write.checkedUpTo);
+            case ABOVE_END, DROPPED -> throw new AssertionError(unmet + " for the valid offset " + write.checkedUpTo);
         }
         return unmet.reason() == Reason.CHANGED || unmet.reason() == Reason.DELETED;
     }

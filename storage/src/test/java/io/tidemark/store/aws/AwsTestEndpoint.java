@@ -156,6 +156,12 @@ public final class AwsTestEndpoint {
         }
     }
 
+    public static void deleteTable(AwsSettings settings) {
+        try (DynamoDbClient client = dynamo(settings.endpoint().orElseThrow())) {
+            client.deleteTable(request -> request.tableName(settings.table()));
+        }
+    }
+
     /** Creates a table with the items that the table of the settings has now. */
     public static void copyTable(AwsSettings settings, String name) {
         URI endpoint = settings.endpoint().orElseThrow();

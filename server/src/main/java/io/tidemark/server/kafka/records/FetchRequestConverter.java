@@ -155,7 +155,7 @@ final class FetchRequestConverter {
             boolean staysInGap = request.version() <= OLDEST_VERSION
                     && fetched.nextOffset() >= fetched.offsets().end(isolation);
             return fetched.nextOffset() > offset && !staysInGap
-                    ? emptyBatch(offset, fetched.nextOffset() - 1)
+                    ? emptyBatch(Math.max(offset, fetched.nextOffset() - Integer.MAX_VALUE), fetched.nextOffset() - 1)
                     : MemoryRecords.EMPTY;
         }
         if (fetched.bytes().isDirect()) {
@@ -170,7 +170,7 @@ final class FetchRequestConverter {
 
     /**
      * Returns an empty batch that lets a consumer skip the offsets of deleted records. Otherwise the consumer would
-     * never reach the end of the log.
+     * never reach the end of the log. A batch spans less than 2^31 offsets, so it covers only the end of a longer gap.
      */
     private static MemoryRecords emptyBatch(long firstOffset, long lastOffset) {
         ByteBuffer buffer = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);

@@ -1,0 +1,186 @@
+package io.tidemark.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.server.LocalServer;
+import io.tidemark.server.ServerOptions;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.store.ConditionWaiter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup has the records a and b. The data directory also has c, d and e. */
+class RestoreDirectoryIT {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    @TempDir
+    Path root;
+
+    private Path data() {
+        return root.resolve("data");
+    }
+
+    private Path backup() {
+        return root.resolve("backup");
+    }
+
+    @BeforeEach
+    void backUpAndGoOn() throws Exception {
+        try (LocalServer server = start(data());
+                KafkaConsumer<String, String> consumer = consumer(server)) {
+            run(server, "topics", "create", "orders");
+            run(server, "queues", "create", "orders", "packers", "--start=earliest");
+            write(server, "a", "b");
+            consumer.commitSync(Map.of(ORDERS, new OffsetAndMetadata(1)));
+        }
+        try (Stream<Path> files = Files.walk(data())) {
+            for (Path file : files.toList()) {
+                Files.copy(file, backup().resolve(data().relativize(file)));
+            }
+        }
+        try (LocalServer server = start(data())) {
+            write(server, "c", "d", "e");
+        }
+    }
+
+    @Test
+    void cursorAndConditionFromTheDroppedPartAreNotMisled() throws Exception {
+        String[] readOn = {"orders", "--format=value", "--cursor-file=" + root.resolve("cursor")};
+        try (LocalServer server = start(data())) {
+            assertThat(run(server, "read", readOn)).hasLineCount(5);
+            assertThat(restore(data(), backup()).err()).contains("not restored", "already open");
+        }
+
+        CommandResult restored = restore(data(), backup());
+
+        assertThat(restored.out())
+                .contains("Restored", data().toRealPath().resolve("replaced-").toString());
+        try (LocalServer server = start(data())) {
+            assertThat(CommandResult.of("write", "orders", "x", "--if-end=5", "--url=" + server.url())
+                            .err())
+                    .contains("was restored");
+            write(server, "f", "g", "h", "i");
+            assertThat(run(server, "read", readOn)).isEqualTo("f\ng\nh\ni\n");
+            assertThat(run(server, "topics", "describe", "orders"))
+                    .contains("\"dropped_offsets\":[{\"from_offset\":2,\"to_offset\":6}]");
+        }
+        assertThat(CommandResult.of("audit", "--data=" + data(), "--deep").out())
+                .contains("findings  none");
+    }
+
+    @Test
+    void kafkasConsumerCrossesTwoJumpsInARowAndCountsLeaveThemOut() throws Exception {
+        Path second = root.resolve("second");
+        assertThat(restore(root.resolve("first"), backup()).err()).isEmpty();
+        assertThat(restore(second, root.resolve("first")).err()).isEmpty();
+
+        try (LocalServer server = start(second);
+                KafkaConsumer<String, String> consumer = consumer(server)) {
+            consumer.assign(List.of(ORDERS));
+            consumer.seek(ORDERS, 5);
+            long end = consumer.endOffsets(List.of(ORDERS)).get(ORDERS);
+            assertThat(end).isGreaterThan(1L << 32);
+            ConditionWaiter.holds(
+                    "the consumer is at the end",
+                    () -> consumer.poll(Duration.ofMillis(100)).isEmpty() && consumer.position(ORDERS) == end);
+            assertThat(run(server, "tail", "orders", "-n", "2", "--format=value"))
+                    .isEqualTo("a\nb\n");
+            assertThat(run(server, "groups", "lag", "billing")).contains("\"lag\":1,");
+
+            write(server, "f");
+            consumer.seek(ORDERS, 1);
+            List<String> values = new ArrayList<>();
+            ConditionWaiter.holds("the consumer has all records", () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                return consumer.position(ORDERS) > end;
+            });
+            assertThat(values).containsExactly("b", "f");
+            assertThat(run(server, "read", "orders", "--offset=-2", "--format=value"))
+                    .isEqualTo("b\nf\n");
+            assertThat(run(server, "groups", "lag", "billing")).contains("\"lag\":2,");
+            assertThat(run(server, "groups", "seek", "billing", "orders", "--offset=end", "--dry-run"))
+                    .contains("\"skipped\":2,");
+            assertThat(run(server, "topics", "trim", "orders", "--offset=" + end, "--dry-run"))
+                    .contains("\"deleted\":2,\"kept\":1");
+            assertThat(run(server, "queues", "describe", "orders", "packers")).contains("\"lag\":3,");
+            assertThat(run(
+                            server,
+                            "queues",
+                            "receive",
+                            "orders",
+                            "packers",
+                            "--then=accept",
+                            "-n",
+                            "3",
+                            "--format=value"))
+                    .isEqualTo("a\nb\nf\n");
+        }
+    }
+
+    @Test
+    void wrongBackupOrOptionChangesNothing() throws IOException {
+        assertThat(restore(data(), root.resolve("none")).err()).contains("there is no data directory");
+        assertThat(restore(data(), data()).err()).contains("another directory");
+        assertThat(CommandResult.of("restore", "--from=" + backup()).err()).contains("--from needs --data");
+        assertThat(CommandResult.of("restore", "--from=" + backup(), "--data=" + data(), "--time=-1h")
+                        .err())
+                .contains("no other option");
+        Files.writeString(backup().resolve("items.mv"), "damage");
+        assertThat(restore(data(), backup()).err()).contains("not restored", "items.mv");
+
+        assertThat(data().toFile().list()).noneMatch(name -> name.startsWith("re"));
+    }
+
+    private static CommandResult restore(Path directory, Path from) {
+        return CommandResult.of("restore", "--data=" + directory, "--from=" + from);
+    }
+
+    private static LocalServer start(Path directory) throws StartupException {
+        return LocalServer.start(ServerOptions.DEFAULT
+                .withPort(0)
+                .withKafkaPort(0)
+                .withLocation(new StorageBackend.Directory(directory)));
+    }
+
+    private static String run(LocalServer server, String command, String... arguments) {
+        CommandResult result = CommandResult.of(
+                command,
+                Stream.concat(Stream.of(arguments), Stream.of("--url=" + server.url()))
+                        .toArray(String[]::new));
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out();
+    }
+
+    private static void write(LocalServer server, String... values) {
+        Stream.of(values).forEach(value -> run(server, "write", "orders", value));
+    }
+
+    private static KafkaConsumer<String, String> consumer(LocalServer server) {
+        return new KafkaConsumer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        server.kafkaAddress(),
+                        "group.id",
+                        "billing",
+                        "enable.auto.commit",
+                        "false",
+                        "auto.offset.reset",
+                        "none"),
+                new StringDeserializer(),
+                new StringDeserializer());
+    }
+}

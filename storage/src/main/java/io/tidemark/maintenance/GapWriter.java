@@ -1,0 +1,100 @@
+package io.tidemark.maintenance;
+
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TailSealer;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Leaves {@link DroppedOffsets} at the end of partitions. Only a segment can lack offsets, so all batches are merged first. Thread-safe. */
+public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
+    /** Moves the batches that these partitions have now into segments. Leaves out a partition whose head is missing or damaged. */
+    public void mergeAll(Topic topic, List<PartitionId> partitions) {
+        PartitionHeadStore heads = new PartitionHeadStore(items);
+        MergeLimits limits =
+                new MergeLimits(MaintenanceSettings.USUAL.mergeMemoryBytes(), MaintenanceSettings.MAX_PARALLEL);
+        // With a negative age, a page is due even if the clock of its writer was ahead.
+        MergePagesStep merge =
+                new MergePagesStep(items, objects, environment, MaintenanceSettings.MAX.negated(), limits);
+        Map<PartitionId, PartitionHead> first = heads.readAll(partitions);
+        new Lanes(environment.executor(), limits.parallel())
+                .forEach(
+                        partitions,
+                        partition -> Optional.ofNullable(first.get(partition))
+                                .filter(head -> !head.tail().isEmpty())
+                                .ifPresent(
+                                        head -> new TailSealer(heads, environment.executor()).seal(partition, head)));
+        for (List<MaintenanceStepInput> jobs = jobs(topic, partitions);
+                !jobs.isEmpty();
+                jobs = jobs(topic, partitions)) {
+            merge.run(jobs, Long.MAX_VALUE).byPartition().forEach((partition, result) -> {
+                if (!(result instanceof MaintenanceStepResult.Done)) {
+                    throw new IllegalStateException(
+                            "the batches of " + topic.name() + "-" + partition.partition() + " cannot be merged: "
+                                    + (result instanceof MaintenanceStepResult.Failed failed
+                                            ? failed.cause().getMessage()
+                                            : result));
+                }
+            });
+        }
+    }
+
+    private List<MaintenanceStepInput> jobs(Topic topic, List<PartitionId> partitions) {
+        Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(items).readAll(partitions);
+        Instant now = items.now(environment.clock());
+        return partitions.stream()
+                .flatMap(partition -> Optional.ofNullable(heads.get(partition))
+                        .filter(MergePlan::hasPages)
+                        .map(head ->
+                                new MaintenanceStepInput(topic, partition, head, now, now.plus(Duration.ofDays(1))))
+                        .stream())
+                .toList();
+    }
+
+    /**
+     * Raises the end of a partition to at least this offset. Nobody may append from {@link #mergeAll} on, until this method has
+     * returned once: a merge would commit the empty segment of a stopped call in place of the new records.
+     */
+    public void dropUpTo(PartitionId partition, long end) {
+        PartitionHeadStore heads = new PartitionHeadStore(items);
+        MergeCommit commit = new MergeCommit(items, partition);
+        while (true) {
+            PartitionHead head = heads.read(partition).orElseThrow();
+            long begin = head.offsets().merged();
+            Optional<LogSegment> segment = MergeCommit.findUncommitted(items, partition, begin);
+            if (segment.isEmpty() && head.offsets().high() >= end) {
+                return;
+            }
+            if (!head.tail().isEmpty() || MergePlan.hasPages(head)) {
+                throw new IllegalStateException("another process writes to partition " + partition);
+            }
+            Instant now = items.now(environment.clock());
+            LogSegment empty = new LogSegment(
+                    begin,
+                    Math.max(begin, end - 1),
+                    ObjectId.create(now, environment.random()),
+                    0,
+                    now.toEpochMilli(),
+                    List.of());
+            segment.or(() -> commit.storeAfterReservation(empty, environment.random()))
+                    .ifPresent(stored -> {
+                        if (stored.lastOffset() < head.offsets().high()) {
+                            commit.commit(stored);
+                        } else {
+                            heads.update(partition, head.dropUpTo(stored.lastOffset() + 1));
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.tidemark.store.embedded;
+
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.embedded.files.DirectorySync;
+import io.tidemark.store.embedded.files.UninterruptibleFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Replaces the files of a data directory with those of a backup. It works inside the directory, which can be a mounted volume.
+ * The copy is prepared in {@code restore-draft}, and its rename to {@code restore-committed} commits it. From then on, nobody opens the
+ * directory until the files have moved.
+ */
+public final class DirectoryRestore {
+    static final String COMMITTED = "restore-committed";
+    private static final String REPLACED = "replaced";
+    private static final List<String> NAMES = Stream.concat(
+                    ItemFiles.NAMES.stream(), Stream.of("manifest", "packed", "objects", "tables"))
+            .toList();
+
+    private DirectoryRestore() {}
+
+    /**
+     * Restores a backup, and first finishes a restore that has stopped.
+     *
+     * @param prepare gets the path of the copy, and the old items unless they are missing or damaged
+     * @return the folder that has the old files, if there were any
+     */
+    public static Optional<Path> run(
+            Path directory, Path backup, Clock clock, BiConsumer<Path, Optional<ItemStore>> prepare)
+            throws IOException {
+        try (DataDirectoryLock lock = DataDirectoryLock.lock(directory);
+                DataDirectoryLock source = DataDirectoryLock.lockForReading(backup)) {
+            Path root = lock.path();
+            finish(root, clock);
+            Path draft = root.resolve("restore-draft");
+            delete(draft);
+            Files.createDirectory(draft);
+            for (String name : namesIn(source.path())) {
+                copy(source.path().resolve(name), draft.resolve(name));
+            }
+            Optional<DataDirectory> old = openIfSound(root);
+            try {
+                prepare.accept(draft, old.map(DataDirectory::items));
+            } catch (RuntimeException e) {
+                delete(draft);
+                throw e;
+            } finally {
+                old.ifPresent(DataDirectory::close);
+            }
+            if (!namesIn(root).isEmpty()) {
+                DirectorySync.createDirectories(draft.resolve(REPLACED));
+            }
+            move(draft, root.resolve(COMMITTED));
+            return finish(root, clock);
+        }
+    }
+
+    private static Optional<DataDirectory> openIfSound(Path root) {
+        try {
+            return Optional.of(root)
+                    .filter(EmbeddedStore::isIn)
+                    .map(locked -> DataDirectory.open(locked, () -> {}, opened -> {}));
+        } catch (DataDirectoryException e) {
+            if (e.isDamage()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** While the committed copy has the folder {@code replaced}, the files of the directory are the old ones. */
+    private static Optional<Path> finish(Path root, Clock clock) throws IOException {
+        Path committed = root.resolve(COMMITTED);
+        Path old = committed.resolve(REPLACED);
+        Optional<Path> kept =
+                Optional.of(root.resolve(REPLACED + "-" + clock.millis())).filter(any -> Files.exists(old));
+        if (kept.isPresent()) {
+            for (String name : namesIn(root)) {
+                move(root.resolve(name), old.resolve(name));
+            }
+            move(old, kept.get());
+        }
+        for (String name : namesIn(committed)) {
+            move(committed.resolve(name), root.resolve(name));
+        }
+        delete(committed);
+        return kept;
+    }
+
+    private static List<String> namesIn(Path folder) {
+        return NAMES.stream().filter(name -> Files.exists(folder.resolve(name))).toList();
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DirectorySync.syncDirectory(to.resolve("..").normalize());
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+        // A backup can be read-only.
+        boolean unused = to.toFile().setWritable(true);
+        if (Files.isDirectory(from)) {
+            try (Stream<Path> entries = Files.list(from)) {
+                for (Path entry : entries.toList()) {
+                    copy(entry, to.resolve(from.relativize(entry)));
+                }
+            }
+            DirectorySync.syncDirectory(to);
+        } else {
+            try (UninterruptibleFile file = new UninterruptibleFile(to)) {
+                file.sync();
+            }
+        }
+    }
+
+    private static void delete(Path folder) throws IOException {
+        try (Stream<Path> paths = Files.exists(folder) ? Files.walk(folder) : Stream.empty()) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+}

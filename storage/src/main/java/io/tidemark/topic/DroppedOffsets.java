@@ -1,0 +1,53 @@
+package io.tidemark.topic;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The gaps that restores have left in a partition. Their offsets have no records, and never get any, because the log that a restore
+ * has replaced may have used them.
+ *
+ * @param ranges in the order of their offsets
+ */
+public record DroppedOffsets(List<Range> ranges) {
+    public static final DroppedOffsets NONE = new DroppedOffsets(List.of());
+
+    /** The offsets from {@code from} up to, but without, {@code to}. */
+    public record Range(long from, long to) {}
+
+    public DroppedOffsets {
+        ranges = List.copyOf(ranges);
+    }
+
+    /** Adds a range above all others. It extends one that ends where it begins. */
+    public DroppedOffsets plus(long from, long to) {
+        List<Range> all = new ArrayList<>(ranges);
+        boolean extendsLast = !all.isEmpty() && all.get(all.size() - 1).to() == from;
+        all.add(new Range(extendsLast ? all.remove(all.size() - 1).from() : from, to));
+        return new DroppedOffsets(all);
+    }
+
+    /** Returns how many offsets from {@code from} to before {@code to} are not dropped; 0 if {@code to} is lower. */
+    public long keptBetween(long from, long to) {
+        long kept = Math.max(0, to - from);
+        for (Range range : ranges) {
+            kept -= Math.max(0, Math.min(to, range.to()) - Math.max(from, range.from()));
+        }
+        return kept;
+    }
+
+    /** Returns the highest offset from which {@code count} kept offsets lie below {@code end}. It can be negative. */
+    public long before(long end, long count) {
+        long offset = end - count;
+        for (int i = ranges.size() - 1; i >= 0; i--) {
+            Range range = ranges.get(i);
+            offset -= offset < range.to() ? Math.max(0, Math.min(end, range.to()) - range.from()) : 0;
+        }
+        return offset;
+    }
+
+    /** Returns whether only a reader of dropped records can have seen the partition end at this offset. */
+    public boolean isDroppedEnd(long end) {
+        return ranges.stream().anyMatch(range -> range.from() < end && end < range.to());
+    }
+}
