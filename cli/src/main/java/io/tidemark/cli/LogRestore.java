@@ -8,7 +8,6 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.log.PartitionOffsets;
 import io.tidemark.migration.Migration;
 import io.tidemark.repair.LogRepair;
 import io.tidemark.repair.RepairPlan;
@@ -51,7 +50,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         live.laterOwner()
                 .ifPresent(owner -> text.warn("the deployment uses the table " + owner
                         + " now. A second switch also drops" + " all records that were written since the first one."
- + " That can be more than the list shows, which compares only the sizes of the two tables."));
+                        + " That can be more than the list shows, which compares only the sizes of the two tables."));
         printNextSteps(live.requireOwnerIsPaused());
     }
 

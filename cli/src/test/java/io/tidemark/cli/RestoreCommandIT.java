@@ -406,7 +406,14 @@ class RestoreCommandIT {
             photos.objects().putIfAbsent("data/photo", Bytes.utf8("x"));
             photos.objects().delete(List.of("data/photo"));
 
-            assertThat(restore(AT_TIME, "--bucket=" + other.bucket()).err()).contains("Check both names");
+            assertThat(CommandResult.of(
+                                    "restore",
+                                    AT_TIME,
+                                    "--endpoint=" + live.endpoint().orElseThrow(),
+                                    "--table=" + live.table(),
+                                    "--bucket=" + other.bucket())
+                            .err())
+                    .contains("Check both names");
 
             assertThat(photos.objects().list("", "", 1)).isEmpty();
         }

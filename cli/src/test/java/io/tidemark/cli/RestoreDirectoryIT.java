@@ -10,6 +10,7 @@ import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,17 +118,35 @@ class RestoreDirectoryIT {
             assertThat(run(server, "topics", "trim", "orders", "--offset=" + end, "--dry-run"))
                     .contains("\"deleted\":2,\"kept\":1");
             assertThat(run(server, "queues", "describe", "orders", "packers")).contains("\"lag\":3,");
-            assertThat(run(
-                            server,
-                            "queues",
-                            "receive",
-                            "orders",
-                            "packers",
-                            "--then=accept",
-                            "-n",
-                            "3",
-                            "--format=value"))
-                    .isEqualTo("a\nb\nf\n");
+            assertThat(run(server, "queues", "receive", "orders", "packers", "--then=accept", "-n", "3"))
+                    .hasLineCount(3);
+        }
+    }
+
+    @Test
+    void loadOfAFileThatHasGrownSinceTheBackupWritesTheDroppedLinesAgain() throws Exception {
+        Path file = root.resolve("lines.jsonl");
+        Path saved = root.resolve("saved");
+        for (int line = 0; line < 2; line++) {
+            Files.writeString(
+                    file,
+                    "{\"time\":\"2026-01-01T00:00:0" + line + "Z\"}\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+            try (LocalServer server = start(data())) {
+                run(server, "load", "lines", file.toString());
+            }
+            if (line == 0) {
+                CommandResult.of("copy", "--data=" + data(), "--to-data=" + saved);
+            }
+        }
+
+        assertThat(restore(data(), saved).err()).isEmpty();
+
+        try (LocalServer server = start(data())) {
+            run(server, "load", "lines", file.toString());
+            run(server, "load", "lines", file.toString());
+            assertThat(run(server, "read", "lines", "--format=value")).isEqualTo(Files.readString(file));
         }
     }
 

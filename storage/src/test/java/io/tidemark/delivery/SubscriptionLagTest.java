@@ -6,9 +6,12 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.maintenance.GapWriter;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.Item;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,24 @@ final class SubscriptionLagTest {
         assertThat(measure()).contains(Duration.ofMinutes(21));
         assertThat(faults.calls()).isNotEmpty().noneMatch(StoreCall::isForObjects);
         assertThat(env.progress(1).behind()).contains(Duration.ofMinutes(21));
+    }
+
+    @Test
+    void gapOfARestoreIsNeitherLagNorSkipped() {
+        PartitionId partition = env.log.topic().partition(0);
+        GapWriter gaps = new GapWriter(env.log.objects(), env.log.items(), env.log.environment());
+        gaps.mergeAll(env.log.topic(), List.of(partition));
+        gaps.dropUpTo(partition, 1L << 40);
+        assertThat(env.progress(0).lag()).isEqualTo(1);
+        env.append(0, "after");
+        assertThat(env.progress(0).lag()).isEqualTo(2);
+
+        env.log.deleteBefore(new TopicPartition(TOPIC, 0), 1L << 40);
+        assertThat(env.progress(0).cursor().totals().skipped()).isEqualTo(1);
+        env.deliver();
+
+        assertThat(env.calls).contains(List.of("after"));
+        assertThat(env.progress(0).cursor().totals().skipped()).isEqualTo(1);
     }
 
     @Test

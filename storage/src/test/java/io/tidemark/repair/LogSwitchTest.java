@@ -12,7 +12,6 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ConditionalWriteOutcome;
 import io.tidemark.produce.PartitionBatch;
@@ -284,7 +283,9 @@ final class LogSwitchTest {
         assertThat(offsets.get(4) - offsets.get(3)).isGreaterThan(Integer.MAX_VALUE);
         second.merge();
         second.live(3);
-        assertThat(second.env.itemsOf(second.partition)).filteredOn(entry -> entry.key().sortKey().startsWith("S#")).hasSize(1);
+        assertThat(second.env.itemsOf(second.partition))
+                .filteredOn(entry -> entry.key().sortKey().startsWith("S#"))
+                .hasSize(1);
         second.assertSound();
         second.assertCanBeCopied();
         assertThat(second.offsets()).isEqualTo(offsets);

@@ -1,12 +1,12 @@
 package io.tidemark.cli.load;
 
-import io.tidemark.cli.input.TypedOffset;
-import io.tidemark.topic.DroppedOffsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.topic.DroppedOffsets;
 import java.util.Optional;
 
 /** Reads the batches that one partition has of a part, from an offset to the present end of the partition. */

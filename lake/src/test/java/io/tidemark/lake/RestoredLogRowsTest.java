@@ -1,0 +1,52 @@
+package io.tidemark.lake;
+
+import static io.tidemark.lake.LakeFixture.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.maintenance.GapWriter;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs a table on a log in which a restore has left a gap. */
+class RestoredLogRowsTest {
+    private static final long JUMP = 1L << 40;
+
+    private final LakeFixture lake;
+    private final Topic topic;
+
+    RestoredLogRowsTest(@TempDir Path root) {
+        lake = new LakeFixture(root);
+        lake.create(ORDERS, 1, "");
+        topic = TestEnvironment.value(lake.log.topics().describe(new TopicName(ORDERS)));
+        lake.append(0, "a");
+        lake.run();
+    }
+
+    private void dropUpTo(long end) {
+        GapWriter gaps = new GapWriter(lake.world.objects(), lake.world.items(), lake.world.environment());
+        gaps.mergeAll(topic, List.of(topic.partition(0)));
+        gaps.dropUpTo(topic.partition(0), end);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at the end", "before a record", "trimmed"})
+    void gapIsNotMissed(String place) {
+        dropUpTo(JUMP);
+        if (place.equals("at the end")) {
+            assertThat(lake.run().missedOffsets()).isZero();
+        }
+        lake.append(0, "b");
+        if (place.equals("trimmed")) {
+            lake.world.deleteBefore(LakeFixture.partition(ORDERS, 0), JUMP);
+        }
+
+        assertThat(lake.run().missedOffsets()).isZero();
+        assertThat(lake.copied()).containsExactly("0 0 a", "0 " + JUMP + " b");
+    }
+}
