@@ -550,7 +550,6 @@ paths:
           description: |
             From the page before; only `limit`, `max_bytes`, `split_bytes`, `max_wait_ms` and the formats may differ from the first request. A read
             that follows can begin with `latest`, to get only the records that are appended from now on.
-            A token above the end of a restored log gets status 400.
           schema: {type: string}
         - name: key_format
           in: query

@@ -77,18 +77,14 @@ restore_from() {
         --use-latest-restorable-time >/dev/null
 }
 
-# The server of this script runs during a switch. adopt-bucket warns of it, unless that server is in its first minute.
-without_server_warning="/^. ..tidemark adopt-bucket/s/\$/ 2>\&1 | grep -v '^Warning: a server has used'/"
-
 # Runs the sections of the guide that a sed script leaves. Of a restore to a time, the guide shows only some lines. The second
 # argument matches their beginnings, and restore.out gets all lines.
 run_guide() {
     run_page docs/backup-and-restore.md "$1
-        s/bucket=orders-log-1234/bucket=$bucket/; s/orders-log-[a-z]*-20261130T080000Z/$restored/
+        s/bucket=orders-log-1234/bucket=$bucket/; s/^The table orders-log is/The table $table is/; s/orders-log-[a-z]*-20261130T080000Z/$restored/
         s|^. terraform|& -chdir=$stack|
         /^. .\/tidemark restore.*--time/s#\$# 2>\&1 | tee $directory/restore.out | grep -E '^($2|tidemark:)'#
         /^. .\/tidemark load/s/\$/ 2>\&1 | tail -n 1/
-        $without_server_warning
         /^. terraform/{n;b;}
         /^…\$/d"
 }
@@ -167,8 +163,7 @@ serve_again
 records payments | cmp - "$directory/payments" || fail "the second restore has other records"
 
 # The switch by hand deletes the table of the second restore.
-run_page docs/reference/recovery.md "/^\*\*1\./,/^\*\*7\./d; s/^. restored=[^ ]*/\$ restored=$table-restored/
-    $without_server_warning"
+run_page docs/reference/recovery.md "/^\*\*1\./,/^\*\*7\./d; s/^. restored=[^ ]*/\$ restored=$table-restored/; s/^The table orders-log is/The table $restored is/"
 expect_friday
 aws dynamodb update-table --table-name "$table" --no-deletion-protection-enabled >/dev/null
 for unused in "$table" friday yesterday; do

@@ -119,7 +119,9 @@ class RestoreDirectoryIT {
                     .contains("\"deleted\":2,\"kept\":1");
             assertThat(run(server, "queues", "describe", "orders", "packers")).contains("\"lag\":3,");
             assertThat(run(server, "queues", "receive", "orders", "packers", "--then=accept", "-n", "3"))
-                    .hasLineCount(3);
+                    .hasLineCount(2);
+            assertThat(run(server, "queues", "receive", "orders", "packers", "--then=accept"))
+                    .contains("\"offset\":" + end);
         }
     }
 
