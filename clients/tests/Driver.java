@@ -107,6 +107,12 @@ public class Driver {
                 Position position = topic.write(newRecord(job.get("record")));
                 return List.of(position.partition(), position.offset());
             }
+            case "is_repeated" -> {
+                Topic target = job.has("version")
+                        ? topic.unlessChanged(job.get("version").asLong())
+                        : topic;
+                return target.write(newRecord(job.get("record"))).repeated();
+            }
             case "write_all" -> {
                 return topic.writeAll(recordsOf(job));
             }

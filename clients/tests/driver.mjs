@@ -10,6 +10,8 @@ const camel = (options) =>
   );
 const base64 = (bytes) => bytes && Buffer.from(bytes).toString("base64");
 
+const placeOf = ({ partition, offset }) => [partition, offset];
+
 function native(tagged) {
   if (tagged?.json !== undefined) {
     // The cases have large numbers only in this place.
@@ -107,7 +109,12 @@ async function run(job) {
       return topic.create({ partitions: job.partitions, retention: job.retention, configs: job.configs });
     case "write": {
       const { value, ...others } = newRecord(job.record);
-      return Object.values(await topic.write(value, { ...others, idempotencyKey }));
+      return placeOf(await topic.write(value, { ...others, idempotencyKey }));
+    }
+    case "is_repeated": {
+      const { value, ...others } = newRecord(job.record);
+      const condition = "version" in job ? { unlessChanged: job.version } : {};
+      return (await topic.write(value, { ...others, idempotencyKey, ...condition })).repeated ?? false;
     }
     case "write_all":
       return topic.writeAll(recordsOf(job), { idempotencyKey, batchBytes: job.batch_bytes });
@@ -141,7 +148,7 @@ async function run(job) {
       for await (const record of job.loops_again ? unlessChanged : []) void record;
       if (!job.record) return topic.writeAll(recordsOf(job), { idempotencyKey, unlessChanged });
       const { value, ...others } = newRecord(job.record);
-      return Object.values(await topic.write(value, { ...others, idempotencyKey, unlessChanged }));
+      return placeOf(await topic.write(value, { ...others, idempotencyKey, unlessChanged }));
     }
     case "copy":
       return log.topic(job.to).writeAll(topic.read());

@@ -115,6 +115,9 @@ def run(job):
             return topic.create(**{name: job[name] for name in ("partitions", "retention", "configs") if name in job})
         case "write":
             return list(topic.write(**new_record(job["record"])._asdict(), idempotency_key=key))
+        case "is_repeated":
+            condition = {"unless_changed": job["version"]} if "version" in job else {}
+            return topic.write(new_record(job["record"]), idempotency_key=key, **condition).repeated
         case "write_all":
             return topic.write_all(records_of(job), idempotency_key=key, batch_bytes=job.get("batch_bytes"))
         case "produce":

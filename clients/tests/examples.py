@@ -7,6 +7,7 @@ A program is a block whose first line names its file, such as ```python worker.p
 """
 
 import gzip
+import hmac
 import json
 import os
 import random
@@ -29,7 +30,7 @@ LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 FULL = "--full" in sys.argv
 KILLS = 20 if FULL else 5
 MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT = 10, 18, 15
-MAX_LINES_OF_THE_GROUPS = 20
+MAX_LINES_OF_THE_GROUPS, MAX_LINES_OF_THE_INBOX = 20, 21
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
 NODE = ["node", "--max-old-space-size=96"]
@@ -88,6 +89,7 @@ def extract(root):
             max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES or name.lower().startswith("account.") else MAX_LINES
             max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
             max_lines = MAX_LINES_OF_THE_GROUPS if name == "by_key.py" else max_lines
+            max_lines = MAX_LINES_OF_THE_INBOX if name == "inbox.py" else max_lines
             assert code.count("\n") <= max_lines, f"{name} has more than {max_lines} lines"
             assert not Path("examples", name).exists(), f"two programs have the name {name}"
             Path("examples", name).write_text(code)
@@ -465,6 +467,36 @@ def run_enqueue_job():
     print("libraries: the function for a schedule stores each job once")
 
 
+def run_inbox():
+    """Each try of the sender has a new time and signature, and its body may count the tries."""
+    secret = b"0123456789abcdef"
+    os.environ["WEBHOOK_SECRET"] = "whsec_" + b64encode(secret).decode()
+    index = {"name": "tidemark.key.index", "value": "true"}
+    call("POST", "/topics", {"topic_name": "inbox", "partitions_count": 3, "configs": [index]})
+
+    def request(event_id, body, age=0, key=secret):
+        sent = str(int(time.time()) - age)
+        signature = b64encode(hmac.digest(key, f"{event_id}.{sent}.{body}".encode(), "sha256")).decode()
+        headers = {"webhook-id": event_id, "webhook-timestamp": sent, "webhook-signature": f"v1,b2xk v1,{signature}"}
+        return command("python", "inbox", {"headers": headers, "body": body, "isBase64Encoded": False})
+
+    stored, repeated = ({"statusCode": 200, "body": text} for text in ("stored", "repeated"))
+    answers = [json.loads(output(request("e-1", "thé", age))) for age in (9, 0)]
+    assert answers == [stored, repeated], answers
+    for event_id, bodies in ("e-2", ["same"] * 4), ("e-3", [f"try {n}" for n in range(4)]):
+        answers = [json.loads(text) for text, _ in at_once(request(event_id, body) for body in bodies)]
+        assert (answers.count(stored), answers.count(repeated)) == (1, 3), answers
+    # A record without an idempotency key stands for one that is older than 24 hours.
+    call("POST", "/topics/inbox/records", {"key": {"type": "STRING", "data": "e-4"}})
+    assert json.loads(output(request("e-4", "late"))) == repeated
+    unsigned = command("python", "inbox", {"headers": {}, "isBase64Encoded": False})
+    for refused in request("e-5", "x", key=b"other"), request("e-5", "x", age=600), unsigned:
+        assert json.loads(output(refused)) == {"statusCode": 401}
+    keys = sorted(each["key"]["data"] for each in call("GET", "/topics/inbox/records")["data"])
+    assert keys == ["e-1", "e-2", "e-3", "e-4"], keys
+    print("libraries: the inbox stores each event of a webhook once, and refuses a wrong signature")
+
+
 def run_by_key():
     """Three keys and the records without a key take turns. The first four records succeed only if they run side by side."""
     call("POST", "/topics", {"topic_name": "sales", "partitions_count": 1})
@@ -512,6 +544,7 @@ if __name__ == "__main__":
         run_pipeline(Path(sys.argv[1]))
         run_cloudwatch_logs(Path(sys.argv[1]))
         run_enqueue_job()
+        run_inbox()
         run_by_key()
         environment = "from-git" if FULL else "venv"
         assert "tea" in output([f"{environment}/bin/python", "examples/readme.py"])

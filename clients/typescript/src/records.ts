@@ -44,6 +44,11 @@ export interface RecordOptions extends Omit<NewRecord, "value"> {
 export interface Position {
   partition: number;
   offset: number;
+  /**
+   * Present if an earlier request with your idempotency key had stored the record. That can be a try of this call
+   * whose reply was lost.
+   */
+  repeated?: true;
 }
 
 /** A record in an answer of the API. */

@@ -17,6 +17,7 @@ const OTHER_VERSION =
   " its schema.";
 const OTHER_RECORD =
   "A record was not stored, because an earlier call with this idempotency key has stored another in its place.";
+const SAME_EVENT = " If it is the same event again, it is stored already. Only a new event needs a new key.";
 const OTHER_NUMBER = "An earlier call with this idempotency key had another number of records.";
 
 type Failure = [Entry, TidemarkError];
@@ -192,7 +193,8 @@ export class Writer {
 
   position(): Position {
     const report = this.http.parse(this.#firstReport) as Report;
-    return { partition: report.partition_id, offset: report.offset };
+    const place = { partition: report.partition_id, offset: report.offset };
+    return this.mayRepeatACall && this.hasMetEarlierCall ? { ...place, repeated: true } : place;
   }
 
   /** Takes the records of one request. */
@@ -236,7 +238,7 @@ export class Writer {
   protected failure(cause: TidemarkError, taken: number): WriteError {
     const Kind = this.#isKeyReused ? IdempotencyKeyReused : WriteError;
     if (taken === 1 && this.#isOtherRecord) {
-      return new Kind(cause, taken, this.#refused, [], this.failed, " If it is a new record, give it a new key.");
+      return new Kind(cause, taken, this.#refused, [], this.failed, SAME_EVENT);
     }
     // An earlier call may have stored what this one could not.
     const refused = this.hasMetEarlierCall ? new Map<number, string>() : this.#refused;

@@ -130,6 +130,7 @@ class Topic:
         else becomes JSON. A `NewRecord` is that record, and a record that was read is copied.
 
         With your own `idempotency_key`, the same call stores nothing for 24 hours, also in another process.
+        Its result then has `repeated`.
         False sends no key, which is cheaper, but leaves the outcome unknown if a reply is lost.
 
         `unless_changed` takes a read of this topic, or the last offset that you have seen. The write then
@@ -138,7 +139,7 @@ class Topic:
         writer, _ = self._write(
             [NewRecord(value, key, headers, time, partition)], idempotency_key, None, unless_changed
         )
-        return _write.position(self._http, writer)
+        return writer.position()
 
     def write_all(
         self,

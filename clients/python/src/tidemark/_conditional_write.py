@@ -86,7 +86,7 @@ class ConditionalWriter(Writer):
             reports = [by_id[entry["id"]] for entry in entries]
         except (LookupError, TypeError):
             raise self._http.strange_answer() from None
-        self.first_report = to_json(reports[0]).encode()
+        self._first_report = to_json(reports[0]).encode()
         self._has_met_earlier_call |= "repeated" in reports[0]
         return reports
 

@@ -39,11 +39,17 @@ class NewRecord(NamedTuple):
     partition: int | None = None
 
 
-class Position(NamedTuple):
-    """Where a record is stored."""
-
+class _Place(NamedTuple):
     partition: int
     offset: int
+
+
+class Position(_Place):
+    """Where a record is stored: a tuple of its partition and its offset."""
+
+    repeated: bool = False
+    """Whether an earlier request with your idempotency key had stored the record. That can be a try of this call
+    whose reply was lost."""
 
 
 def checked_form(form: Form) -> Form:

@@ -31,6 +31,7 @@ _OTHER_VERSION = (
 _OTHER_RECORD = (
     "A record was not stored, because an earlier call with this idempotency key has stored another in its place."
 )
+_SAME_EVENT = " If it is the same event again, it is stored already. Only a new event needs a new key."
 _OTHER_NUMBER = "An earlier call with this idempotency key had another number of records."
 
 
@@ -95,11 +96,17 @@ class Writer:
         self._has_warned = False
         self._has_met_earlier_call = False
         self._is_other_record = False
-        self.first_report = b""
+        self._first_report = b""
         self.cause: TidemarkError | None = None
         self._refused: dict[int, str] = {}
         self._unknown: list[int] = []
         self._failed: dict[int, NewRecord] = {}
+
+    def position(self) -> Position:
+        report = self._http.parse(self._first_report)
+        position = Position(report["partition_id"], report["offset"])
+        position.repeated = self._may_repeat_a_call and self._has_met_earlier_call
+        return position
 
     def is_full(self, count: int, size: int) -> bool:
         return count >= MAX_RECORDS or size >= self._batch_bytes
@@ -156,7 +163,7 @@ class Writer:
         try:
             body = b"".join([entry.line for entry in batch])
             answer = self._http.write(self._path, body, len(batch), headers, self._sends_keys, deadline)
-            self.first_report = answer[: answer.find(b"\n")]
+            self._first_report = answer[: answer.find(b"\n")]
             self._has_met_earlier_call |= self._own_key is not None and b'"repeated":true' in answer
             if answer.count(b'{"error_code":200,') == len(batch) and b'"warning":' not in answer:
                 return []
@@ -238,7 +245,7 @@ class Writer:
     def _failure(self, cause: TidemarkError, taken: int) -> WriteError:
         kind = IdempotencyKeyReused if self._is_key_reused else WriteError
         if taken == 1 and self._is_other_record:
-            return kind(cause, taken, self._refused, [], self._failed, " If it is a new record, give it a new key.")
+            return kind(cause, taken, self._refused, [], self._failed, _SAME_EVENT)
         # An earlier call may have stored what this one could not.
         refused, unknown = ({}, sorted(self._failed)) if self._has_met_earlier_call else (self._refused, self._unknown)
         doubt = ", but an earlier one with its key may have" if self._may_repeat_a_call else ""
@@ -314,8 +321,3 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
     writer.finish(waiting, bad)
     writer.raise_failure(taken)
     return taken
-
-
-def position(http: Http, writer: Writer) -> Position:
-    report = http.parse(writer.first_report)
-    return Position(report["partition_id"], report["offset"])

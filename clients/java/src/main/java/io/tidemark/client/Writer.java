@@ -41,6 +41,8 @@ sealed class Writer permits ConditionalWriter {
             + " may be this record, in an earlier version of its schema.";
     private static final String OTHER_RECORD =
             "A record was not stored, because an earlier call with this idempotency key has stored another in its place.";
+    private static final String SAME_EVENT =
+            " If it is the same event again, it is stored already. Only a new event needs a new key.";
     private static final String OTHER_NUMBER =
             "An earlier call with this idempotency key had another number of records.";
 
@@ -134,7 +136,9 @@ sealed class Writer permits ConditionalWriter {
     Position position() {
         JsonNode report = api.parse(firstReport.getBytes(StandardCharsets.UTF_8));
         return new Position(
-                report.path("partition_id").asInt(), report.path("offset").asLong());
+                report.path("partition_id").asInt(),
+                report.path("offset").asLong(),
+                mayRepeatACall && hasMetEarlierCall);
     }
 
     /** Takes the records of one request. */
@@ -216,7 +220,7 @@ sealed class Writer permits ConditionalWriter {
 
     WriteException failure(TidemarkException first, long taken) {
         if (taken == 1 && isOtherRecord) {
-            return failure(first, taken, refused, " If it is a new record, give it a new key.");
+            return failure(first, taken, refused, SAME_EVENT);
         }
         // An earlier call may have stored what this one could not.
         Map<Long, String> certain = hasMetEarlierCall ? Map.of() : refused;

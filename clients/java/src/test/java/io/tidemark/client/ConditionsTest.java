@@ -26,7 +26,7 @@ final class ConditionsTest {
         api.answer(207, STORED);
 
         assertThat(api.topic.withoutIdempotencyKey().unlessChanged(history).write("v", "k"))
-                .isEqualTo(new Position(0, 9));
+                .isEqualTo(new Position(0, 9, false));
 
         String condition = "{'scope':'key','topic_id':'id','end_offsets':[{'partition_id':0,'offset':%d}]}";
         assertThat(conditions()).containsExactly(condition.formatted(5), condition.formatted(6));

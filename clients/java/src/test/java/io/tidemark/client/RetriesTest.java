@@ -104,7 +104,7 @@ final class RetriesTest {
         Supplier<String> token = () -> "t" + 1 / calls.getAndIncrement();
 
         try (Tidemark client = Tidemark.builder().url(api.url()).token(token).connect()) {
-            assertThat(client.topic("t").write("a")).isEqualTo(new Position(0, 0));
+            assertThat(client.topic("t").write("a")).isEqualTo(new Position(0, 0, false));
         }
     }
 
