@@ -1332,6 +1332,9 @@ paths:
       description: |
         Also creates the dead-letter topic of the group, if that is missing. A queue that exists does not change, so
         each worker may send this when it starts.
+
+        The first queue of a group gives it `share.isolation.level=read_committed` and `tidemark.retry.backoff.ms=10000`,
+        unless it has set them. A queue whose dead letters would mix with those of another topic gets status 400.
       requestBody:
         required: true
         content:
@@ -4405,7 +4408,7 @@ components:
         retry_backoff_ms:
           description: |
             How long a released record waits. The wait doubles with each further delivery, up to 15 minutes. It becomes
-            the group's `tidemark.retry.backoff.ms`, unless the group has set that. Without either, there is no wait.
+            the group's `tidemark.retry.backoff.ms`, unless the group has set that. 10000 by default.
           type: [integer, "null"]
           minimum: 0
           maximum: 900000
@@ -4429,8 +4432,8 @@ components:
         dead_letter_topic: {type: [string, "null"]}
         dead_letters:
           description: |
-            the records in the dead-letter topic, from all queues that use it; null without such a topic, or if the
-            caller may not describe it
+            the letters of this queue in the dead-letter topic; null without such a topic, if the caller may not describe
+            it, or if its letters cannot be counted
           type: [integer, "null"]
           format: int64
         waiting: {type: integer, format: int64, minimum: 0}

@@ -276,6 +276,27 @@ class OwnKey(Case):
 
         self.assert_all_stored(12_000)
 
+    def test_write_says_whether_it_is_a_repetition(self):
+        for condition in {}, {"version": -1}:
+            self.topic += "-2"
+            self.create()
+            job = {"record": keyed("e-1", "paid"), "idempotency_key": "e-1", **condition}
+            self.assertEqual([self.do("is_repeated", **job) for _ in range(2)], [False, True])
+
+            # Without a key of the caller, no earlier call can have stored the record.
+            self.proxy.fate = first(LOSE_REPLY)
+            self.assertIs(self.do("is_repeated", record=keyed("e-2", "sent"), **condition), False)
+            self.assertEqual(self.texts(), ["paid", "sent"])
+
+    def test_same_event_with_another_signature_is_not_advised_a_new_key(self):
+        self.create()
+        self.do("write", record=keyed("e-1", "signature 1"), idempotency_key="e-1")
+
+        answer = self.attempt("write", record=keyed("e-1", "signature 2"), idempotency_key="e-1")
+
+        self.assertTrue(answer["reused"])
+        self.assertIn("If it is the same event again, it is stored already.", answer["error"])
+
     def test_call_of_the_last_release_sends_the_same_requests(self):
         records = [{"value": as_json({"é": n}), "headers": HEADERS, "time": at(0), "partition": 0} for n in range(600)]
         for limit, job in (
@@ -1592,6 +1613,7 @@ class Proxies(Case):
 
 
 class Queues(Case):
+    @only_on("server", "functions")
     def test_work_creates_its_queue_and_acknowledges_with_the_next_receive(self):
         self.create()
         self.write(*"abcde")
@@ -1606,18 +1628,33 @@ class Queues(Case):
         routes = Counter(request.path.rpartition(":")[2] for request in self.proxy.requests)
         self.assertEqual((routes["receive"], routes["acknowledge"]), (6, 1))
 
+    @only_on("server", "functions")
     def test_work_warns_once_if_the_group_sets_no_wait(self):
         self.create()
         self.write(*"abc")
-        for name, settings, count in ("unset", {}, 1), ("zero", {"retry_backoff_ms": 0}, 0), ("new", None, 0):
+        for name, change, count in ("unset", {"operation": "DELETE"}, 1), ("zero", {"value": "0"}, 0), ("new", None, 0):
             group = f"{self.topic}-{name}"
-            if settings is not None:
-                self.directly("PUT", f"/topics/{self.topic}/queues/{group}", {"start": "earliest", **settings})
+            if change is not None:
+                self.directly("PUT", f"/topics/{self.topic}/queues/{group}", {"start": "earliest"})
+                wait = {"name": "tidemark.retry.backoff.ms", **change}
+                self.directly("POST", f"/groups/{group}/configs:alter", {"data": [wait]})
 
             logged = self.warnings("work", group=group, log=str(self.calls), stop_after=3)
 
             self.assertEqual(logged.count(f"{group} sets no wait"), count)
 
+    @only_on("server", "functions")
+    def test_work_refuses_a_queue_that_would_share_its_letters(self):
+        job = {"group": self.topic, "log": str(self.calls), "stop_after": 1}
+        self.create()
+        self.write("a")
+        self.do("work", **job)
+        self.topic += "-2"
+        self.create()
+
+        self.fails(f"such as {job['group']}-{self.topic}", "work", **job)
+
+    @only_on("server", "functions")
     def test_failure_releases_and_reject_makes_a_letter_with_its_reason(self):
         self.create()
         self.write("fail", "reject", "fine")
@@ -1631,12 +1668,20 @@ class Queues(Case):
         self.work(letters=True, stop_after=1)
         self.assertEqual(self.handled(), ["reject"])
 
+    @only_on("server")
     def test_letters_of_another_topic_are_handled_with_one_warning(self):
         own = self.topic
         job = {"group": own, "log": str(self.calls), "stop_after": 2}
-        for topic, count in (own, 0), (f"{own}-payment", 1):
+        topics = {own: 0, f"{own}-payment": 1}
+        for topic in topics:
             self.topic = topic
             self.create()
+            self.directly("PUT", f"/topics/{self.topic}/queues/{own}", {"start": "earliest", "dead_letters": False})
+        configs = {"topic.name": f"dlq.{own}", "copy.record.enable": "true"}
+        changes = [{"name": f"errors.deadletterqueue.{name}", "value": value} for name, value in configs.items()]
+        self.directly("POST", f"/groups/{own}/configs:alter", {"data": changes})
+        for topic, count in topics.items():
+            self.topic = topic
             self.write("reject", "reject")
             self.do("work", **job)
 

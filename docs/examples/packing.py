@@ -10,6 +10,8 @@ def handler(event: dict[str, Any], context: object) -> dict[str, Any]:
     failures = []
     for partition, records in event["records"].items():
         for record in records:
+            if "value" not in record:
+                continue  # a tombstone, such as "tidemark erase" writes
             try:
                 order = json.loads(base64.b64decode(record["value"]))
                 print("packing", order["item"], flush=True)

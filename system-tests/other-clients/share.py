@@ -56,7 +56,7 @@ def create(name: str, partitions: int, **queue: int) -> None:
     """Creates a topic and a queue with this name."""
     http("POST", "topics", {"topic_name": name, "partitions_count": partitions})
     http("POST", f"groups/{name}/configs:alter", {"data": [{"name": "share.heartbeat.interval.ms", "value": "500"}]})
-    http("PUT", f"topics/{name}/queues/{name}", queue)
+    http("PUT", f"topics/{name}/queues/{name}", {"retry_backoff_ms": 0, **queue})
 
 
 def append(name: str, partition: int, value: str) -> None:

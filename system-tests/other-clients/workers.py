@@ -52,7 +52,7 @@ class Gateway(http.server.BaseHTTPRequestHandler):
 
 
 call("POST", "/v3/clusters/local/topics", '{"topic_name":"workers","partitions_count":2}')
-call("PUT", QUEUE, "{}")
+call("PUT", QUEUE, '{"retry_backoff_ms":0}')
 orders = [{"item": item} for item in ITEMS] + [{}]
 call("POST", TOPIC + "/records", "".join(json.dumps({"value": {"type": "JSON", "data": order}}) for order in orders))
 

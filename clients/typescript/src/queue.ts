@@ -1,15 +1,13 @@
 /** The queue of a group: its creation, and the start and stop of its worker. */
 
 import { textOrBytes } from "./encoding.js";
-import { TidemarkError, warn, warnOnce } from "./errors.js";
+import { TidemarkError, warnOnce } from "./errors.js";
 import { checkHandler, type Handler } from "./handlers.js";
-import { type Http, isDenied, segment } from "./http.js";
+import { type Http, segment } from "./http.js";
 import { checkedOptions } from "./options.js";
 import type { Form } from "./records.js";
 import { stoppingOnSignals } from "./signals.js";
 import { Worker, type WorkOptions } from "./worker.js";
-
-const BACKOFF_MS = 10_000;
 
 interface Address {
   http: Http;
@@ -50,7 +48,11 @@ export class Queue<V = unknown> {
     if (this.#worker) {
       throw new TidemarkError("This queue object is at work already. Raise concurrency, or get another one.");
     }
-    const source = { ...this.#address, path: pathOf(this.#address), create: () => createQueue(this.#address) };
+    const path = pathOf(this.#address);
+    const create = async (): Promise<void> => {
+      await this.#address.http.json("PUT", path, { start: "earliest" });
+    };
+    const source = { ...this.#address, path, create };
     const handle = source.lettersOf ? checkingLetters(handler, source) : handler;
     const worker = (this.#worker = new Worker(source, handle, { concurrency, lockMs, maxWaitMs, handlerTimeoutMs }));
     try {
@@ -93,23 +95,4 @@ function checkingLetters<V>(handler: Handler<V>, { lettersOf, group }: Address):
     }
     return handler(letter);
   };
-}
-
-async function createQueue(address: Address): Promise<void> {
-  const { http, group } = address;
-  // The config comes first, so that no worker gets a record of an open transaction.
-  const configs = `/groups/${segment(group)}/configs`;
-  const isolation = { name: "share.isolation.level", value: "read_committed" };
-  try {
-    const { data } = await http.json<{ data: { name: string; is_default: boolean }[] }>("GET", configs);
-    if (data.some((config) => config.name === isolation.name && config.is_default)) {
-      await http.json("POST", `${configs}:alter`, { data: [isolation] });
-    }
-  } catch (error) {
-    if (!isDenied(error)) {
-      throw error;
-    }
-    warn(`The queue may also deliver aborted records, because read_committed cannot be set: ${error.message}`);
-  }
-  await http.json("PUT", pathOf(address), { start: "earliest", retry_backoff_ms: BACKOFF_MS });
 }

@@ -7,12 +7,10 @@ import threading
 from ._errors import TidemarkError
 from ._handlers import Handler, checked
 from ._http import Http, segment
-from ._log import warn, warn_once
+from ._log import warn_once
 from ._records import Form, TopicRecord
 from ._signals import stopping_on_signals
 from ._worker import Bell, Source, Worker
-
-_BACKOFF_MS = 10_000
 
 
 class Queue:
@@ -86,14 +84,4 @@ class Queue:
         return handle if self._letters_of else handler
 
     def _create(self) -> None:
-        # The config comes first, so that no worker gets a record of an open transaction.
-        configs = f"/groups/{segment(self._group)}/configs"
-        isolation = {"name": "share.isolation.level", "value": "read_committed"}
-        try:
-            if any(c["name"] == isolation["name"] and c["is_default"] for c in self._http.json("GET", configs)["data"]):
-                self._http.json("POST", configs + ":alter", {"data": [isolation]})
-        except TidemarkError as error:
-            if error.status != 403:
-                raise
-            warn(f"The queue may also deliver aborted records, because read_committed cannot be set: {error}")
-        self._http.json("PUT", self._path, {"start": "earliest", "retry_backoff_ms": _BACKOFF_MS})
+        self._http.json("PUT", self._path, {"start": "earliest"})

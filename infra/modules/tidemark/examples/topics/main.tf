@@ -10,7 +10,7 @@ module "tidemark" {
       partitions    = 6
       configs       = { "retention.ms" = "-1" }
       subscriptions = { billing = { function = var.billing_arn, start = "earliest" } }
-      queues        = { packers = { start = "earliest", retry_backoff_ms = 10000 } }
+      queues        = { packers = { start = "earliest" } }
     }
   }
 }

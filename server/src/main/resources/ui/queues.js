@@ -11,7 +11,6 @@ import { groupRights, lacking, mayCreateQueues, topicRights } from './rights.js'
 import { consumerFields } from './topics.js';
 
 const pathOf = (queue) => `${topicPath(queue.topic_name)}/queues/${segment(queue.group_id)}`;
-const FIRST_WAIT_MS = 10_000;
 const age = ({ lag_seconds: seconds }) => (seconds ? roughDuration(seconds * 1000) : '');
 
 /** Shows the queues of all topics. */
@@ -116,7 +115,7 @@ function askForWait(queue, after) {
 async function askToCreate() {
   const { topic, name, start, fields } = await consumerFields('READ');
   const letters = checkbox('Keep records that are given up as dead letters', { checked: true });
-  const waits = checkbox(`Wait ${duration(FIRST_WAIT_MS)} before a failed record comes again`, { checked: true });
+  const waits = checkbox('Wait before a failed record comes again', { checked: true });
   const kept = h('div', { class: 'effect', role: 'status' });
   let shown = {};
 
@@ -153,8 +152,7 @@ async function askToCreate() {
       if (await showGroup()) {
         throw new Error('The group has other settings than the form has shown. Read them, and then confirm.');
       }
-      // Both are always sent, so that no default of the API decides.
-      const queue = await put(path, { start: start.value, dead_letters: letters.control.checked, retry_backoff_ms: waits.control.checked ? FIRST_WAIT_MS : 0 });
+      const queue = await put(path, { start: start.value, dead_letters: letters.control.checked, retry_backoff_ms: waits.control.checked ? null : 0 });
       return `Created the queue ${group}, with ${lettersText(queue.dead_letter_topic)}, and ${waitText(queue.retry_backoff_ms)}.`;
     },
     after: () => (location.hash = link('queues', topic.value, name.value.trim()).hash),

@@ -11,20 +11,14 @@ import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
-import io.tidemark.log.PartitionOffsets;
-import io.tidemark.log.PartitionOffsetsAndSize;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -122,23 +116,6 @@ public record HandlerDependencies(
      */
     Topic topic(ApiRequest request) {
         return HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
-    }
-
-    /**
-     * Reads where each partition of a topic begins and ends.
-     *
-     * @throws io.tidemark.api.http.HttpErrorException if that fails for one of them
-     */
-    Map<TopicPartition, PartitionOffsets> offsetsOf(Topic topic) {
-        List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
-                .mapToObj(partition -> new TopicPartition(topic.name(), partition))
-                .toList();
-        List<ResultOrError<PartitionOffsetsAndSize>> found = tidemark.status(partitions);
-        return partitions.stream()
-                .collect(Collectors.toMap(
-                        each -> each,
-                        each -> HttpErrorConverter.valueOf(found.get(each.partition()))
-                                .offsets()));
     }
 
     /** Returns the pools that limit the memory of the log and of the routes. */

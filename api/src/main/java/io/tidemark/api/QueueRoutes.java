@@ -23,9 +23,7 @@ import io.tidemark.queue.QueueAges;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
 import io.tidemark.queuefunction.QueueFunctionService;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -125,7 +123,8 @@ final class QueueRoutes {
         QueueJson.NewQueue wanted = QueueJson.readPut(request.text());
         List<TopicConfigChange> defaults = missingConfigs(name.group(), wanted, request.permissions());
         request.describeChange(TopicConfigRoutes.logged(defaults));
-        QueueAdmin.Created created = HttpErrorConverter.valueOf(queues.create(name, wanted.start(), defaults));
+        QueueAdmin.Created created =
+                HttpErrorConverter.valueOf(queues.create(name, wanted.start(), defaults, /* mayShareLetters= */ false));
         if (!created.isNew()) {
             request.changesNothing();
         }
@@ -138,6 +137,13 @@ final class QueueRoutes {
         List<TopicConfigChange> all =
                 new ArrayList<>(wanted.hasDeadLetters() ? QueueAdmin.deadLetterDefaults(group) : List.of());
         wanted.retryBackoff().map(QueueAdmin::retryBackoff).ifPresent(all::add);
+        if (queues.list(group).isEmpty()) {
+            QueueAdmin.SAFE_DEFAULTS.stream()
+                    .filter(safe ->
+                            all.stream().noneMatch(chosen -> chosen.name().equals(safe.name())))
+                    .toList()
+                    .forEach(all::add);
+        }
         GroupConfig config = service.tidemark().groups().fresh(group).config();
         List<TopicConfigChange> missing = config.notSetAmong(all);
         if (wanted.hasDeadLetters() && !config.isSet(GroupConfigKey.DEAD_LETTER_TOPIC)) {
@@ -219,7 +225,7 @@ final class QueueRoutes {
     private ApiReply reply(int status, ApiRequest request, QueueStatus queue, QueueAges ages) {
         Optional<Long> deadLetters = queue.deadLetterTopic()
                 .filter(topic -> request.permissions().maySeeTopic(topic.value()))
-                .map(this::offsetsIn);
+                .flatMap(topic -> queues.countLetters(queue.name(), topic));
         ObjectNode json = resources.queue(queue, ages, deadLetters);
         json.set(
                 "function",
@@ -239,17 +245,5 @@ final class QueueRoutes {
                         AclOperation.READ, ResourceType.TOPIC, request.topic().value())
                 ? Sight.NO_SECRETS
                 : Sight.HOST;
-    }
-
-    /** A topic that only a config names does not exist before its first dead letter. */
-    private long offsetsIn(TopicName name) {
-        ResultOrError<Topic> topic = service.tidemark().topics().describe(name);
-        if (topic instanceof ResultOrError.Failure<Topic> failure
-                && failure.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
-            return 0;
-        }
-        return service.offsetsOf(HttpErrorConverter.valueOf(topic)).values().stream()
-                .mapToLong(offsets -> offsets.dropped().keptBetween(offsets.logStartOffset(), offsets.highWatermark()))
-                .sum();
     }
 }

@@ -219,7 +219,7 @@ final class ApplyEventTest {
             """)
     void firstQueueGivesItsGroupTheDefaultsThatNoEntryDeclares(String fields, String isolation, String waitMs) {
         String topics =
-                "'t':{'queues':{'q':{'start':'earliest'}}},'u':{'queues':{'q':{'start':'earliest'" + fields + "}}}";
+                "'t':{'queues':{'q':{'start':'earliest'}}},'dlq.q':{'queues':{'q':{'start':'earliest'" + fields + "}}}";
 
         apply(topics);
 
@@ -240,14 +240,32 @@ final class ApplyEventTest {
     @Test
     void groupWithAQueueGetsNoDefaultsAndItsChangesNameEachTopic() {
         apply("'old':{}");
-        http("PUT", "old/queues/q", "{}");
+        http("PUT", "old/queues/q", "{'dead_letters':false}");
+        for (String name : List.of("share.isolation.level", "tidemark.retry.backoff.ms")) {
+            send("POST", "/groups/q/configs:alter", "{'data':[{'name':'" + name + "','operation':'DELETE'}]}");
+        }
 
-        apply("'t':{'queues':{'q':{'start':'latest'}}}");
+        apply("'t':{'queues':{'q':{'start':'latest','dead_letters':false}}}");
 
         assertThat(isolationAndWait()).isEmpty();
-        assertThat(apply("'t':{'queues':{'q':{@,'dead_letters':false}}}"))
+        assertThat(apply("'t':{'queues':{'q':{@,'dead_letters':true}}}"))
+                .filteredOn(line -> !line.endsWith("create its dead-letter topic"))
                 .hasSize(2)
                 .allMatch(line -> line.endsWith("for its queues on old, t"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void queuesThatWouldShareTheirLettersAreRefusedBeforeAnyChange(boolean firstExists) {
+        String first = "'t':{'queues':{'q':{'start':'latest'}}}";
+        if (firstExists) {
+            apply(first);
+        }
+
+        assertThatThrownBy(() -> apply(first + ",'u':{'queues':{'q':{'start':'latest'}}}"))
+                .hasMessageContainingAll("topics.u.queues.q", "dead letters", "q-u");
+
+        assertThat(send("GET", "/topics", "").findValuesAsText("topic_name")).doesNotContain("u");
     }
 
     /** Returns those of the two that the group q has set. */
@@ -288,7 +306,7 @@ final class ApplyEventTest {
     @Test
     void planSendsEachRequestOnceAndSixteenAtATime() {
         String topics = IntStream.range(0, 32)
-                .mapToObj(i -> "'t" + i + "':{'queues':{'q':{'start':'latest'}}}")
+                .mapToObj(i -> "'t" + i + "':{'queues':{'q" + i + "':{'start':'latest'}}}")
                 .collect(Collectors.joining(","));
         apply(topics);
         List<String> paths = new CopyOnWriteArrayList<>();
@@ -309,23 +327,19 @@ final class ApplyEventTest {
                 task -> new Thread(task).start());
 
         assertThat(plan.changes()).isEmpty();
-        assertThat(paths).hasSize(65).doesNotHaveDuplicates();
+        assertThat(paths).hasSize(96).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
-    @CsvSource({"/groups/.*, 10000, 0", ".*:alter, 10000, 0", "/queues, '', 1", "/groups/.*|/queues, '', 1"})
-    void denialWarnsAndOnlyAQueueThatIsKnownAsTheFirstGetsItsWait(String denied, String waitMs, int leftovers) {
+    @CsvSource({"/groups/.*, 0", ".*:alter, 0", "/queues, 1", "/groups/.*|/queues, 1"})
+    void firstQueueGetsItsDefaultsDespiteADenial(String denied, int leftovers) {
         apply("'t':{}");
         ApplyPlan plan = planOfNewQueue(denied, 403);
 
         assertThat(plan.leftovers(Runnable::run)).isEqualTo(Collections.nCopies(leftovers, "topics.t" + HIDDEN));
         plan.run(line -> {});
 
-        assertThat(plan.warnings())
-                .singleElement()
-                .asString()
-                .startsWith("topics.t.queues.q: it may also deliver aborted");
-        assertThat(String.join(",", isolationAndWait())).isEqualTo(waitMs);
+        assertThat(isolationAndWait()).containsExactly("read_committed", "10000");
     }
 
     @ParameterizedTest

@@ -32,6 +32,7 @@ import java.util.function.Function;
 public final class DeadLetterTopics {
     private static final String HEADER_PREFIX = "tidemark-";
     private static final String TOPIC = HEADER_PREFIX + "topic";
+    private static final String TOPIC_ID = HEADER_PREFIX + "topic-id";
     private static final String PARTITION = HEADER_PREFIX + "partition";
     private static final String OFFSET = HEADER_PREFIX + "offset";
     private static final String ERROR = HEADER_PREFIX + "error";
@@ -81,13 +82,14 @@ public final class DeadLetterTopics {
     }
 
     /** Appends a record to the topic for dead letters. */
-    ResultOrError<BatchAppendResult> append(TopicName topic, DeliveredRecord delivered, String error) {
+    ResultOrError<BatchAppendResult> append(TopicName topic, Topic source, DeliveredRecord delivered, String error) {
         StoredRecord record = delivered.record();
         List<RecordHeader> headers = new ArrayList<>(withoutOurs(record.headers()));
         headers.add(header(TOPIC, delivered.source().topic().value()));
         headers.add(header(PARTITION, Integer.toString(delivered.source().partition())));
         headers.add(header(OFFSET, Long.toString(delivered.sourceOffset())));
         headers.add(header(ERROR, error));
+        headers.add(header(TOPIC_ID, source.id().toString()));
         NewRecord letter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
         return append(topic, List.of(letter));
     }
@@ -128,6 +130,18 @@ public final class DeadLetterTopics {
         }
     }
 
+    /**
+     * Returns whether a letter is from a deleted topic that had the name of {@code source}. One from before 0.12.0 lacks the id
+     * of its topic. It is from a deleted one if both its record and the topic of the letters are older than {@code source}.
+     */
+    static boolean isOfDeletedTopic(StoredRecord letter, Topic letters, Topic source) {
+        if (letter.headers().stream().anyMatch(header -> header.name().equals(TOPIC_ID))) {
+            return !letter.headers().contains(header(TOPIC_ID, source.id().toString()));
+        }
+        return letters.createdAt().isBefore(source.createdAt())
+                && letter.timestampMs() < source.createdAt().toEpochMilli();
+    }
+
     /** Returns what stands for a record that is too large to copy. */
     static StoredRecord withoutContent(StoredRecord record) {
         return new StoredRecord(
@@ -141,7 +155,8 @@ public final class DeadLetterTopics {
 
     private static List<RecordHeader> withoutOurs(List<RecordHeader> headers) {
         return headers.stream()
-                .filter(header -> !List.of(TOPIC, PARTITION, OFFSET, ERROR).contains(header.name()))
+                .filter(header ->
+                        !List.of(TOPIC, TOPIC_ID, PARTITION, OFFSET, ERROR).contains(header.name()))
                 .toList();
     }
 

@@ -24,9 +24,11 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.subscription.RedriveStore;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.SubscriptionAndPartition;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,9 +124,17 @@ final class PartitionDeliveryWorker {
             return;
         }
         Optional<ResolvedPartition> partition = partition(subscription.get(), id);
-        if (partition.isPresent()) {
-            new DeliveryRun(id, subscription.get(), partition.get(), invoker, deadline, counts).from(cursor);
+        if (partition.isPresent()
+                && sourceOf(subscription.get(), partition.get()) instanceof ResultOrError.Success<Topic> source) {
+            new DeliveryRun(id, subscription.get(), partition.get(), source.value(), invoker, deadline, counts)
+                    .from(cursor);
         }
+    }
+
+    private ResultOrError<Topic> sourceOf(Subscription subscription, ResolvedPartition partition) {
+        return subscription.isRedrive()
+                ? reader.partitions().topicNow(RedriveStore.sourceOf(subscription), List.of())
+                : ResultOrError.of(partition.topic());
     }
 
     private Optional<ResolvedPartition> partition(Subscription subscription, SubscriptionAndPartition id) {
@@ -141,6 +151,7 @@ final class PartitionDeliveryWorker {
     private final class DeliveryRun {
         private final SubscriptionAndPartition id;
         private final ResolvedPartition partition;
+        private final Topic source;
         private final SubscriberInvoker invoker;
         private final RequestDeadline deadline;
         private final Consumer<Totals> counts;
@@ -168,12 +179,14 @@ final class PartitionDeliveryWorker {
                 SubscriptionAndPartition id,
                 Subscription subscription,
                 ResolvedPartition partition,
+                Topic source,
                 SubscriberInvoker invoker,
                 RequestDeadline deadline,
                 Consumer<Totals> counts) {
             this.id = id;
             this.subscription = subscription;
             this.partition = partition;
+            this.source = source;
             this.invoker = invoker;
             this.deadline = deadline;
             this.counts = counts;
@@ -330,7 +343,9 @@ final class PartitionDeliveryWorker {
                     ahead.orElseThrow(),
                     fetchedStable,
                     reader.decoders().get(),
-                    filter));
+                    filter,
+                    letter -> subscription.isRedrive()
+                            && DeadLetterTopics.isOfDeletedTopic(letter, partition.topic(), source)));
             Optional<RecordsToDeliver> next = Optional.of(records.get());
             // A call that needed all the memory would wait for ever while small calls overlap.
             long sizeBytes = Math.min(next.get().sizeBytes(), HeapShare.DELIVERED_RECORDS.bytes() / 2);
@@ -457,6 +472,7 @@ final class PartitionDeliveryWorker {
             if (decision.deadLetter().isPresent()) {
                 ResultOrError<BatchAppendResult> stored = deadLetters.append(
                         subscription.deadLetters().orElseThrow(),
+                        source,
                         decision.deadLetter().get(),
                         after.attempts().lastError());
                 if (stored instanceof ResultOrError.Failure<BatchAppendResult> refused) {

@@ -13,6 +13,7 @@ import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -40,6 +41,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
      *
      * @param before the records that were selected from earlier fetches, if any. They come first.
      * @param decoder is used if the subscription has filters, or asks for JSON. It throws if the store fails.
+     * @param isLeftOut sees each record as it is stored, before the filter
      */
     static RecordsToDeliver of(
             Subscription subscription,
@@ -49,13 +51,14 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             HeldBatches fetched,
             long lastStableOffset,
             UnaryOperator<DeliveredRecord> decoder,
-            RecordFilter filter) {
+            RecordFilter filter,
+            Predicate<StoredRecord> isLeftOut) {
         long stable = Math.min(lastStableOffset, cursor.until().orElse(Long.MAX_VALUE));
         int limit = cursor.attempts().batchSize() == 0
                 ? subscription.settings().batchSize()
                 : cursor.attempts().batchSize();
         long from = before.map(RecordsToDeliver::end).orElse(cursor.next());
-        Collector collector = new Collector(subscription, decoder, filter, partition, from, limit);
+        Collector collector = new Collector(subscription, decoder, filter, isLeftOut, partition, from, limit);
         before.ifPresent(collector::beginWith);
         try (collector.memory) {
             for (StoredBatch batch : fetched.from(from)) {
@@ -86,6 +89,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         private final boolean sendsJson;
         private final UnaryOperator<DeliveredRecord> decoder;
         private final RecordFilter filter;
+        private final Predicate<StoredRecord> isLeftOut;
         private final TopicPartition partition;
         private final long next;
         private final int limit;
@@ -100,6 +104,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
                 Subscription subscription,
                 UnaryOperator<DeliveredRecord> decoder,
                 RecordFilter filter,
+                Predicate<StoredRecord> isLeftOut,
                 TopicPartition partition,
                 long next,
                 int limit) {
@@ -108,6 +113,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             this.decoder =
                     sendsJson || !subscription.settings().filters().isEmpty() ? decoder : UnaryOperator.identity();
             this.filter = filter;
+            this.isLeftOut = isLeftOut;
             this.partition = partition;
             this.next = next;
             this.limit = limit;
@@ -130,7 +136,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             }
             DeliveredRecord stored = delivered(record);
             DeliveredRecord decoded = decoder.apply(stored);
-            Verdict verdict = filter.test(decoded);
+            Verdict verdict = isLeftOut.test(record) ? Verdict.PASSED_OVER : filter.test(decoded);
             if (verdict == Verdict.PASSED_OVER) {
                 return goOnAfter(record);
             }
@@ -179,7 +185,9 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
                 return takeTooLarge(delivered(DeadLetterTopics.withoutContent(tooLarge)));
             }
             DeliveredRecord stored = delivered(tooLarge);
-            return filter.test(stored) == Verdict.PASSED_OVER ? cut(tooLarge.offset() + 1) : takeTooLarge(stored);
+            return isLeftOut.test(tooLarge) || filter.test(stored) == Verdict.PASSED_OVER
+                    ? cut(tooLarge.offset() + 1)
+                    : takeTooLarge(stored);
         }
 
         private boolean takeTooLarge(DeliveredRecord delivered) {

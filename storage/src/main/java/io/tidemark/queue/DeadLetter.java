@@ -1,9 +1,11 @@
 package io.tidemark.queue;
 
+import io.tidemark.group.GroupId;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,14 +23,21 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
     private static final String DELIVERIES = PREFIX + "delivery.count";
     private static final String MESSAGE = PREFIX + "message";
 
-    /** Returns empty unless the headers of the record say that it is a letter of this queue. */
-    public static Optional<DeadLetter> of(QueueName queue, StoredRecord record) {
+    /**
+     * Returns empty unless the record is a letter of this group's queue on this topic, and not on a deleted one with the same
+     * name. A letter from before 0.12.0 lacks the id of its topic, so the time when it was written decides.
+     */
+    public static Optional<DeadLetter> of(Topic topic, GroupId group, StoredRecord record) {
         Map<String, String> headers = new HashMap<>();
         record.headers().stream()
                 .filter(header -> header.name().startsWith(PREFIX))
                 .forEach(header -> header.value().ifPresent(value -> headers.put(header.name(), value.utf8())));
-        if (!queue.topic().value().equals(headers.get(PREFIX + "topic"))
-                || !queue.group().value().equals(headers.get(PREFIX + "group"))) {
+        boolean isOfThisTopic = Optional.ofNullable(headers.get(PREFIX + "topic.id"))
+                .map(topic.id().toString()::equals)
+                .orElse(record.timestampMs() >= topic.createdAt().toEpochMilli());
+        if (!isOfThisTopic
+                || !topic.name().value().equals(headers.get(PREFIX + "topic"))
+                || !group.value().equals(headers.get(PREFIX + "group"))) {
             return Optional.empty();
         }
         try {

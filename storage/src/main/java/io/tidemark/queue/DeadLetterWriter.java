@@ -144,6 +144,7 @@ final class DeadLetterWriter {
         headers.add(header("delivery.count", deliveries));
         headers.add(header("message", found.isTooLarge() ? message + " It is too large to copy." : message));
         headers.add(header("timestamp", found.record().timestampMs()));
+        headers.add(header("topic.id", queue.topic().id()));
         return new NewRecord(clock.millis(), content.key(), content.value(), headers);
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.group.GroupId;
 import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
+import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
@@ -41,6 +42,11 @@ import java.util.stream.Stream;
  * before them.
  */
 public final class QueueAdmin {
+    /** What a group gets with its first queue from the HTTP API, and with a function, unless it has chosen. */
+    public static final List<TopicConfigChange> SAFE_DEFAULTS = List.of(
+            TopicConfigChange.set(GroupConfigKey.SHARE_ISOLATION_LEVEL.configName(), "read_committed"),
+            retryBackoff(Duration.ofSeconds(10)));
+
     private static final int TOPICS_AT_ONCE = 8;
 
     private static final String DEAD_LETTER_PREFIX = "dlq.";
@@ -50,6 +56,7 @@ public final class QueueAdmin {
     private final TopicAndPartitionFinder topics;
     private final GroupStore groups;
     private final PartitionReader reader;
+    private final PartitionFetcher fetcher;
     private final DeadLetterTopics deadLetterTopics;
     private final QueueFinder queues;
     private final ShareStore shares;
@@ -70,6 +77,7 @@ public final class QueueAdmin {
         this.topics = log.topics();
         this.groups = log.groups();
         this.reader = log.reader();
+        this.fetcher = log.fetcher();
         this.deadLetterTopics = log.deadLetterTopics();
         this.queues = queues;
         this.shares = shares;
@@ -97,12 +105,25 @@ public final class QueueAdmin {
      * @param defaults configs that the group gets together with the queue, unless it has set them
      */
     public ResultOrError<Created> create(QueueName name, Optional<Long> start, List<TopicConfigChange> defaults) {
+        return create(name, start, defaults, /* mayShareLetters= */ true);
+    }
+
+    /** @param mayShareLetters if false, refuses a queue whose dead letters would mix with those of another topic */
+    public ResultOrError<Created> create(
+            QueueName name, Optional<Long> start, List<TopicConfigChange> defaults, boolean mayShareLetters) {
         long queueId = environment.random().nextLong();
         return PartitionErrorConverter.guard(
                         name.topic(),
                         () -> topics.topicNow(name.topic(), List.of())
                                 .then(topic -> groups.change(
-                                        name.group(), group -> withQueue(group, topic, queueId, start, defaults))))
+                                        name.group(),
+                                        group -> withQueue(group, topic, queueId, start, defaults)
+                                                .then(changed -> mayShareLetters
+                                                                || changed.equals(group)
+                                                                || !sharesLetters(changed, topic)
+                                                        ? ResultOrError.of(changed)
+                                                        : ResultOrError.failure(
+                                                                KafkaError.POLICY_VIOLATION, sharingRefusal(name))))))
                 .then(entered -> queues.withFresh(
                         name,
                         List.of(),
@@ -122,6 +143,35 @@ public final class QueueAdmin {
                 .map(group::withConfig)
                 .then(configured ->
                         configured.withQueue(new QueueEntry(topic.id(), topic.name(), queueId, chosen, false)));
+    }
+
+    private boolean sharesLetters(Group group, Topic topic) {
+        return group.config()
+                .deadLetterTopic()
+                .filter(letters -> !letters.equals(topic.name()))
+                .filter(letters -> group.queues().values().stream()
+                        .anyMatch(other -> !List.of(letters, topic.name()).contains(other.topic()) && hasTopic(other)))
+                .isPresent();
+    }
+
+    /** Does not name the other topic, which the caller may not be allowed to see. */
+    public static String sharingRefusal(QueueName name) {
+        return "The group " + name.group()
+                + " has a queue on another topic, and the dead letters of both would mix in one"
+                + " topic. Give this queue another name, such as " + name.group() + "-" + name.topic() + ".";
+    }
+
+    /** Returns how many letters the queue has in its dead-letter topic; empty if that is unknown. Throws if the store fails. */
+    public Optional<Long> countLetters(QueueName name, TopicName letters) {
+        // A topic that only a config names does not exist before its first letter.
+        return topics.topicNow(letters, List.of()) instanceof ResultOrError.Success<Topic> found
+                        && topics.topic(name.topic(), List.of()) instanceof ResultOrError.Success<Topic> source
+                ? new LetterCounter(
+                                source.value(),
+                                name.group(),
+                                sharesLetters(groups.recent(name.group()), source.value()))
+                        .count(fetcher, found.value())
+                : Optional.of(0L);
     }
 
     /**

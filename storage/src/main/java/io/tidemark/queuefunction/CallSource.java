@@ -173,7 +173,7 @@ final class CallSource {
             ResultOrError<Letters> letters =
                     log.topics().describe(redrive.topic()) instanceof ResultOrError.Success<Topic> topic
                                     && topic.value().id().equals(redrive.letters())
-                            ? new LetterReader(queue.name(), redrive, batchSize(settings), room(settings))
+                            ? new LetterReader(queue, redrive, batchSize(settings), room(settings))
                                     .read(log.fetcher(), topic.value())
                             : ResultOrError.of(Letters.ending(redrive));
             return letters.map(call -> new Taken(List.of(call), 0, Optional.empty()));

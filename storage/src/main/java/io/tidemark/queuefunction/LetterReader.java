@@ -13,7 +13,7 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.queue.DeadLetter;
-import io.tidemark.queue.QueueName;
+import io.tidemark.queue.QueueHandle;
 import io.tidemark.queue.QueueService;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ResultOrError;
@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
 final class LetterReader {
     private static final int FETCH_BYTES = 1 << 20;
 
-    private final QueueName queue;
+    private final QueueHandle queue;
     private final Redrive redrive;
     private final int batchSize;
     private final EventRoom room;
@@ -118,7 +118,7 @@ final class LetterReader {
         }
     }
 
-    LetterReader(QueueName queue, Redrive redrive, int batchSize, EventRoom room) {
+    LetterReader(QueueHandle queue, Redrive redrive, int batchSize, EventRoom room) {
         this.queue = queue;
         this.redrive = redrive;
         this.batchSize = redrive.batchSize() == 0 ? batchSize : Math.min(batchSize, redrive.batchSize());
@@ -164,7 +164,7 @@ final class LetterReader {
         }
         next = Math.min(record.offset(), redrive.end());
         isOver = next == redrive.end()
-                || !DeadLetter.of(queue, record)
+                || !DeadLetter.of(queue.topic(), queue.name().group(), record)
                         .map(letter -> add(batch, letter))
                         .orElse(true);
         if (!isOver) {
@@ -176,7 +176,7 @@ final class LetterReader {
 
     /** Returns false if the letter must wait for the next call. */
     private boolean add(StoredBatch batch, DeadLetter letter) {
-        TopicPartition source = new TopicPartition(queue.topic(), letter.partition());
+        TopicPartition source = new TopicPartition(queue.name().topic(), letter.partition());
         DeliveredRecord record = new DeliveredRecord(source, letter.offset(), batch.timestampType(), letter.content())
                 .withDeliveryCount(letter.deliveries() + 1);
         if (!letter.hasContent() || record.maxJsonBytes() > EventRoom.BYTES) {

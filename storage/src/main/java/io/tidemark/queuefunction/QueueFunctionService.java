@@ -32,7 +32,6 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,11 +50,6 @@ public final class QueueFunctionService {
     public static final int MAX_CONCURRENCY = 100;
 
     private static final int WRITES_AT_ONCE = 25;
-
-    /** What a group gets together with a function, unless it has chosen. */
-    private static final List<TopicConfigChange> GROUP_DEFAULTS = List.of(
-            TopicConfigChange.set(GroupConfigKey.SHARE_ISOLATION_LEVEL.configName(), "read_committed"),
-            QueueAdmin.retryBackoff(Duration.ofSeconds(10)));
 
     private final LogAccess log;
     private final QueueFunctionStore store;
@@ -134,7 +128,7 @@ public final class QueueFunctionService {
                 .change(
                         queue.name().group(),
                         group -> group.config()
-                                .altered(group.config().notSetAmong(GROUP_DEFAULTS))
+                                .altered(group.config().notSetAmong(QueueAdmin.SAFE_DEFAULTS))
                                 .map(group::withConfig))
                 .then(configured -> save(queue, stored, settings, first))
                 .map(isNew -> {

@@ -55,6 +55,12 @@ public final class RedriveStore {
         return liveTopic(deadLetterTopic(topic, owner)).flatMap(letters -> find(letters, NAME));
     }
 
+    /** Returns the topic whose records a subscription sends. For a redrive, that is the topic of its owner. */
+    public static TopicName sourceOf(Subscription subscription) {
+        Matcher names = DEAD_LETTER_TOPIC.matcher(subscription.topic().value());
+        return subscription.isRedrive() && names.matches() ? new TopicName(names.group(1)) : subscription.topic();
+    }
+
     /** Returns empty if the owner or its topic was deleted. */
     Optional<Subscription> ownerOf(Subscription redrive) {
         Matcher names = DEAD_LETTER_TOPIC.matcher(redrive.topic().value());

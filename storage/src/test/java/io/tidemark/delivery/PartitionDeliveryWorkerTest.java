@@ -176,7 +176,8 @@ final class PartitionDeliveryWorkerTest {
                             "tidemark-topic=orders",
                             "tidemark-partition=0",
                             "tidemark-offset=3",
-                            "tidemark-error=no such account");
+                            "tidemark-error=no such account",
+                            "tidemark-topic-id=" + env.log.topic().id());
         });
         assertThat(env.progress(0).cursor().totals().deadLetters()).isEqualTo(1);
         assertThat(env.progress(0).lag()).isZero();
@@ -434,7 +435,8 @@ final class PartitionDeliveryWorkerTest {
                             "tidemark-topic",
                             "tidemark-partition",
                             "tidemark-offset",
-                            "tidemark-error");
+                            "tidemark-error",
+                            "tidemark-topic-id");
         });
     }
 

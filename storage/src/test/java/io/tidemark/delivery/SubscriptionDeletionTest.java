@@ -9,15 +9,20 @@ import io.tidemark.Tidemark;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.NewRecord;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -119,6 +124,51 @@ final class SubscriptionDeletionTest {
 
         assertThat(state.store.list(Optional.empty())).isEmpty();
         assertThat(state.cursors(state.partitions.get(2))).isEmpty();
+    }
+
+    @Test
+    void topicThatIsMadeAgainGetsNoLetterOfTheDeletedOne() {
+        StoredRecord old = env.deadLetters().get(0);
+        appendAsAnEarlierRelease(old, old.timestampMs());
+        value(env.process.topics().delete(TOPIC));
+        env.log.passes(Duration.ofMinutes(1));
+        env.log.create(TOPIC, 2);
+        state.put("function", true);
+        env.answer(values -> DeliveryEnvironment.failed());
+        env.append(0, "new");
+        env.deliver();
+        // The letter of a redrive that has failed still belongs to the new topic.
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+        appendAsAnEarlierRelease(env.deadLetters().get(3), env.log.clock().millis());
+        env.answer(values -> new Answer.Handled());
+
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).hasSize(4).containsOnly(List.of("new"));
+    }
+
+    @Test
+    void letterOfAnEarlierReleaseIsSentAlthoughItsRecordIsOlderThanTheTopic() {
+        appendAsAnEarlierRelease(env.deadLetters().get(0), 5);
+
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a"), List.of("b"), List.of("a"));
+    }
+
+    private void appendAsAnEarlierRelease(StoredRecord letter, long timestampMs) {
+        NewRecord withoutId = new NewRecord(
+                timestampMs,
+                letter.key(),
+                letter.value(),
+                letter.headers().stream()
+                        .filter(header -> !header.name().endsWith("topic-id"))
+                        .toList());
+        value(TopicEnvironment.produce(
+                env.process, new TopicPartition(DEAD, 0), BatchWriter.plain(List.of(withoutId), Optional.empty())));
     }
 
     @Test

@@ -62,7 +62,10 @@ final class DeadLetterWriterTest {
                                 header("__dlq.errors.group", "billing"),
                                 header("__dlq.errors.delivery.count", "1"),
                                 header("__dlq.errors.message", "A worker has rejected the record."),
-                                header("__dlq.errors.timestamp", "5"))));
+                                header("__dlq.errors.timestamp", "5"),
+                                header(
+                                        "__dlq.errors.topic.id",
+                                        log.env.topic().id().toString()))));
         assertThat(log.status().lag()).isZero();
     }
 

@@ -15,6 +15,10 @@ import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction.Settings;
 import io.tidemark.queue.QueueName;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -376,5 +380,44 @@ final class RedriveTest {
         redrive();
 
         assertThat(env.values()).containsExactly(List.of("c"));
+    }
+
+    @Test
+    void topicThatIsMadeAgainGetsNoLetterOfTheDeletedOne() {
+        env.append(0, "old");
+        giveUpAll();
+        StoredRecord old = env.letters().get(0);
+        appendAsAnEarlierRelease(old);
+        value(env.log.process().topics().delete(QUEUE.topic()));
+        env.seconds(31);
+        env.log.create(QUEUE.topic(), 2);
+        env.createQueue(QUEUE);
+        // A letter can land after its topic was made again.
+        appendLetter(new NewRecord(env.log.clock().millis(), old.key(), old.value(), old.headers()));
+        env.append(0, "new");
+        giveUpAll();
+        appendAsAnEarlierRelease(env.letters().get(3));
+
+        redrive();
+
+        assertThat(env.values()).containsExactly(List.of("new", "new"));
+        assertThat(env.stored().redriveLag()).isZero();
+    }
+
+    private void appendAsAnEarlierRelease(StoredRecord letter) {
+        appendLetter(new NewRecord(
+                letter.timestampMs(),
+                letter.key(),
+                letter.value(),
+                letter.headers().stream()
+                        .filter(header -> !header.name().endsWith("topic.id"))
+                        .toList()));
+    }
+
+    private void appendLetter(NewRecord letter) {
+        value(TopicEnvironment.produce(
+                env.log.process(),
+                new TopicPartition(LETTERS, 0),
+                BatchWriter.plain(List.of(letter), Optional.empty())));
     }
 }

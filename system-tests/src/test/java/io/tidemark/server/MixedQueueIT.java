@@ -139,7 +139,7 @@ final class MixedQueueIT {
                      {"name":"share.delivery.count.limit","value":"10"},
                      {"name":"share.heartbeat.interval.ms","value":"1000"},
                      {"name":"share.session.timeout.ms","value":"15000"}]}"""));
-        succeed(admin.put(QueueWorker.QUEUE, "{\"start\":\"earliest\"}"));
+        succeed(admin.put(QueueWorker.QUEUE, "{\"start\":\"earliest\",\"retry_backoff_ms\":0}"));
     }
 
     /** Keeps a backlog, so that the next kill finds the workers busy. */

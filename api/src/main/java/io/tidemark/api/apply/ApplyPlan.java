@@ -33,7 +33,6 @@ public final class ApplyPlan {
     private final ClusterApi api;
     private final ClusterView view;
     private final List<Entry> topics;
-    private final List<String> warnings = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
 
     /** In this order, an old entry gives up its function before a new one gets it. */
@@ -132,14 +131,6 @@ public final class ApplyPlan {
         return Stream.concat(
                         found.stream().flatMap(List::stream), errors.stream().limit(1))
                 .toList();
-    }
-
-    public List<String> warnings() {
-        return List.copyOf(warnings);
-    }
-
-    void warn(Entry entry, String warning) {
-        warnings.add(entry.place() + ": " + warning);
     }
 
     void add(Phase phase, Entry entry, String change, String method, String path, JsonNode body) {

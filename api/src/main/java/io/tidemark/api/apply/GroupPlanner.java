@@ -6,13 +6,16 @@ import io.tidemark.api.apply.ApplyPlan.Phase;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.QueueJson;
 import io.tidemark.group.GroupConfigKey;
+import io.tidemark.group.GroupId;
+import io.tidemark.queue.QueueAdmin;
+import io.tidemark.queue.QueueName;
+import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -25,15 +28,12 @@ final class GroupPlanner {
     /** The settings whose values are those of a config. */
     static final Map<String, String> CONFIGS = Map.of("retry_backoff_ms", BACKOFF, "isolation_level", ISOLATION);
 
-    /** What a group gets with its first queue, as from the clients' workers. */
-    static final int DEFAULT_BACKOFF_MS = 10_000;
-
-    static final String DEFAULT_ISOLATION = "read_committed";
-
     private final ClusterView api;
     private final ApplyPlan plan;
     private final Map<String, ObjectNode> declared;
-    private final Set<String> groupsWithNewQueue = new HashSet<>();
+
+    /** The topics on which this plan gives each group a queue. */
+    private final Map<String, List<String>> newQueues = new HashMap<>();
 
     /** The configs that each group has set once the planned requests have run. */
     private final Map<String, Map<String, String>> planned = new HashMap<>();
@@ -51,10 +51,7 @@ final class GroupPlanner {
             ObjectNode earlier = declared.getOrDefault(queue.name(), StrictJsonMapper.object());
             ObjectNode merged = queue.over(earlier, Entry.GROUP_SETTINGS);
             queue.naming(() -> QueueJson.readPut(forPut(merged).toString()));
-            if (!queue.fields()
-                    .text("isolation_level")
-                    .orElse(DEFAULT_ISOLATION)
-                    .matches("read_(un)?committed")) {
+            if (!queue.fields().text("isolation_level").orElse("read_committed").matches("read_(un)?committed")) {
                 throw queue.refused("isolation_level must be read_committed or read_uncommitted.");
             }
             earlier.forEachEntry((name, value) -> {
@@ -108,43 +105,20 @@ final class GroupPlanner {
         return getsLetters;
     }
 
-    /**
-     * Plans the defaults if this new queue is the first of its group. Returns what its PUT needs for them: the wait goes
-     * that way, because it then needs no right to change configs.
-     */
-    ObjectNode addDefaults(Entry queue) {
-        ObjectNode body = StrictJsonMapper.object();
-        // The PUT of a function gives the same defaults.
-        if (!groupsWithNewQueue.add(queue.name())
-                || queue.fields().text("function").isPresent()) {
-            return body;
+    /** Refuses a new queue as its PUT would, but before the first change. */
+    void refuseSharedLetters(String topic, Entry queue) {
+        List<String> planned = newQueues.computeIfAbsent(queue.name(), group -> new ArrayList<>());
+        List<String> others = new ArrayList<>(planned);
+        others.addAll(api.topicsWithQueueOf(queue.name()).orElse(List.of()));
+        planned.add(topic);
+        String byDefault = settings(queue).path("dead_letters").asBoolean(true) ? "dlq." + queue.name() : "";
+        // If the caller may not see the configs, the PUT decides.
+        String letters =
+                ClusterView.unlessDenied(() -> configsOf(queue).getOrDefault(LETTERS, byDefault), denial -> "");
+        if (!letters.isEmpty() && !letters.equals(topic) && !others.stream().allMatch(letters::equals)) {
+            throw queue.refused(
+                    QueueAdmin.sharingRefusal(new QueueName(new TopicName(topic), new GroupId(queue.name()))));
         }
-        Optional<Boolean> isFirst = api.topicsWithQueueOf(queue.name()).map(List::isEmpty);
-        if (isFirst.isEmpty() && (mayLack(queue, ISOLATION) || mayLack(queue, BACKOFF))) {
-            plan.warn(
-                    queue,
-                    "it may also deliver aborted records, and retry without a wait. Its group gets no defaults,"
-                            + " because the server does not tell you whether it has other queues. Declare isolation_level and retry_backoff_ms.");
-        }
-        if (!isFirst.orElse(false)) {
-            return body;
-        }
-        addIsolation(queue)
-                .ifPresent(denial -> plan.warn(
-                        queue, "it may also deliver aborted records, because read_committed cannot be set: " + denial));
-        return mayLack(queue, BACKOFF) ? body.put("retry_backoff_ms", DEFAULT_BACKOFF_MS) : body;
-    }
-
-    /** Returns the message of a denial. */
-    private Optional<String> addIsolation(Entry queue) {
-        return ClusterView.unlessDenied(
-                () -> {
-                    if (!configsOf(queue).containsKey(ISOLATION)) {
-                        alter(queue, Map.of(ISOLATION, DEFAULT_ISOLATION));
-                    }
-                    return Optional.empty();
-                },
-                Optional::of);
     }
 
     /** Returns the end of the line for a PUT that gives the group these configs, if it lacks them and has queues. */

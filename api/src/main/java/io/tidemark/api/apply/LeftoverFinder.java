@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.delivery.DeadLetterTopics;
+import io.tidemark.queue.QueueAdmin;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +25,6 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
             {"batch_size": 100, "tries": 5, "dead_letters": true, "decode": false, "filters": [], "batch_window_ms": 0}""");
     private static final JsonNode FUNCTION_DEFAULTS = StrictJsonMapper.read("""
             {"concurrency": 10, "batch_size": 10, "decode": false}""");
-    private static final Set<String> GROUP_DEFAULTS =
-            Set.of(GroupPlanner.DEFAULT_ISOLATION, Integer.toString(GroupPlanner.DEFAULT_BACKOFF_MS));
 
     /** Returns a search for each entry of an existing topic. It gives a line if the entry has leftovers. */
     List<Supplier<List<String>>> searches(Entry topic) {
@@ -107,7 +107,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
         Map<String, String> set = api.ownConfigs("/groups/" + queue.name());
         Map<String, String> found = new TreeMap<>();
         GroupPlanner.CONFIGS.forEach((setting, config) -> Optional.ofNullable(set.get(config))
-                .filter(value -> !GROUP_DEFAULTS.contains(value))
+                .filter(value -> !QueueAdmin.SAFE_DEFAULTS.contains(TopicConfigChange.set(config, value)))
                 .ifPresent(value -> found.put(setting, value)));
         if (set.getOrDefault(GroupPlanner.LETTERS, "").isEmpty()) {
             found.put("dead_letters", "false");

@@ -52,6 +52,9 @@ final class ReaderPlanner {
                 addQueue(entry, current);
                 addQueueFunction(entry, current.path(FUNCTION));
                 addCalls(entry, current.path(FUNCTION), newCallers);
+                if (current.isMissingNode()) {
+                    groups.refuseSharedLetters(topic.name(), entry);
+                }
             });
         }
         if (partitions > 0 && !newCallers.isEmpty()) {
@@ -77,7 +80,6 @@ final class ReaderPlanner {
         ObjectNode body = groups.body(entry).put("start", entry.start(current.isMissingNode()));
         boolean getsLetters = groups.add(entry);
         if (current.isMissingNode()) {
-            body.setAll(groups.addDefaults(entry));
             String sideEffect = body.has("dead_letters") ? "" : groups.sideEffect(entry, GroupPlanner.LETTERS);
             plan.add(Phase.CREATE, entry, "create, " + differences(NONE, body) + sideEffect, "PUT", entry.path(), body);
         } else if (getsLetters || (body.path("dead_letters").asBoolean(true) && lacksLetterTopic(current))) {

@@ -36,7 +36,7 @@ abstract class DeliveryRoutesTest {
     @BeforeEach
     void createQueue() {
         env.create("orders", 1, Map.of("max.message.bytes", "8000000"));
-        ok(queue.send("PUT", "", "{}"));
+        ok(queue.send("PUT", "", "{'retry_backoff_ms':0}"));
         queue.append(0, 10, 11, 12);
     }
 

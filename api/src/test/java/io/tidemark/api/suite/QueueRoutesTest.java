@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 abstract class QueueRoutesTest {
     private static final String QUEUES = "/v3/clusters/" + InMemoryApiClient.CLUSTER + "/queues";
+    private static final String CONFIGS = QUEUES.replace("queues", "groups/billing/configs");
 
     @AutoClose
     private final InMemoryApiClient api = new InMemoryApiClient();
@@ -68,7 +69,7 @@ abstract class QueueRoutesTest {
                         .replaceAll("'lag_seconds':\\d{9,}", "'lag_seconds':MANY"))
                 .endsWith("'topic_name':'orders','group_id':'billing','lag':2,'held':1,"
                         + "'dead_letter_topic':'dlq.billing','dead_letters':1,"
-                        + "'waiting':0,'lag_seconds':MANY,'retry_backoff_ms':0,'partitions':["
+                        + "'waiting':0,'lag_seconds':MANY,'retry_backoff_ms':10000,'partitions':["
                         + "{'partition_id':0,'start_offset':1,'lag':2,'held':1,'dead':0,'skipped':0,"
                         + "'waiting':0,'lag_seconds':MANY},"
                         + "{'partition_id':1,'start_offset':0,'lag':0,'held':0,'dead':0,'skipped':0,"
@@ -83,6 +84,131 @@ abstract class QueueRoutesTest {
 
         assertThat(deliveries(queue.receive("{}"))).containsExactly("2#1");
         assertThat(queue.status().path("waiting").asLong()).isEqualTo(2);
+    }
+
+    @Test
+    void firstQueueOfAGroupWaitsAndLeavesOutAbortedRecords() {
+        ok(queue.send("PUT", "", "{'start':'earliest'}"));
+
+        assertThat(config("tidemark.retry.backoff.ms")).isEqualTo("10000");
+        assertThat(config("share.isolation.level")).isEqualTo("read_committed");
+    }
+
+    @Test
+    void firstQueueKeepsWhatItsGroupHasSet() {
+        configure("tidemark.retry.backoff.ms", "0");
+        configure("share.isolation.level", "read_uncommitted");
+
+        assertThat(ok(queue.send("PUT", "", "{}")).path("retry_backoff_ms").asInt(-1))
+                .isZero();
+        assertThat(config("share.isolation.level")).isEqualTo("read_uncommitted");
+    }
+
+    @Test
+    void groupThatHasAQueueGetsNoDefaults() {
+        ok(queue.send("PUT", "", "{}"));
+        for (String name : List.of("tidemark.retry.backoff.ms", "share.isolation.level")) {
+            alter("{'name':'" + name + "','operation':'DELETE'}");
+        }
+
+        ok(queue.send("PUT", "", "{}"));
+        JsonNode second = ok(new QueueClient(api, "dlq.billing", "billing").send("PUT", "", "{}"));
+
+        assertThat(second.path("retry_backoff_ms").asInt(-1)).isZero();
+        assertThat(config("share.isolation.level")).isEqualTo("read_uncommitted");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void queueThatWouldShareItsLettersIsRefusedWithAnotherName(boolean firstHasLetters, boolean secondHasLetters) {
+        JsonNode first = ok(queue.send("PUT", "", "{'dead_letters':" + firstHasLetters + "}"));
+        QueueClient refunds = onNewTopic("refunds");
+
+        assertRefused(
+                refunds.send("PUT", "", "{'dead_letters':" + secondHasLetters + "}"),
+                400,
+                "dead letters",
+                "billing-refunds");
+
+        assertThat(refunds.send("GET", "", "").status()).isEqualTo(404);
+        assertThat(queue.status().get("dead_letter_topic")).isEqualTo(first.get("dead_letter_topic"));
+        ok(new QueueClient(api, "refunds", "billing-refunds").send("PUT", "", "{}"));
+    }
+
+    @Test
+    void queueOnTheLettersAndOneOfADeletedTopicShareNothing() {
+        ok(queue.send("PUT", "", "{}"));
+        ok(new QueueClient(api, "dlq.billing", "billing").send("PUT", "", "{}"));
+        queue.sendTo("DELETE", TOPICS + "/orders", "");
+
+        ok(onNewTopic("refunds").send("PUT", "", "{}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 400_000})
+    void queuesThatShareATopicCountOnlyTheirOwnLetters(int valueBytes) {
+        QueueClient large = onNewTopic("large");
+        QueueClient small = onNewTopic("small");
+        ok(large.send("PUT", "", "{'dead_letters':false}"));
+        ok(small.send("PUT", "", "{'dead_letters':false}"));
+        configure("errors.deadletterqueue.topic.name", "dlq.billing");
+        configure("errors.deadletterqueue.copy.record.enable", "true");
+
+        reject(large, 9, valueBytes);
+        reject(small, 2, 1);
+
+        assertThat(large.status().path("dead_letters").asInt()).isEqualTo(9);
+        assertThat(small.status().path("dead_letters").asInt()).isEqualTo(2);
+        // The queues of a shared topic stay usable.
+        ok(small.send("PUT", "", "{}"));
+    }
+
+    @Test
+    void topicThatIsMadeAgainCountsNoLetterOfTheDeletedOne() {
+        QueueClient jobs = onNewTopic("jobs");
+        ok(jobs.send("PUT", "", "{}"));
+        reject(jobs, 9, 400_000);
+        assertThat(jobs.status().path("dead_letters").asInt()).isEqualTo(9);
+        queue.sendTo("DELETE", TOPICS + "/jobs", "");
+
+        ok(onNewTopic("jobs").send("PUT", "", "{}"));
+        reject(jobs, 1, 1);
+
+        assertThat(jobs.status().path("dead_letters").asInt()).isOne();
+    }
+
+    private QueueClient onNewTopic(String topic) {
+        ok(queue.sendTo("POST", TOPICS, "{'topic_name':'" + topic + "','partitions_count':1}"));
+        return new QueueClient(api, topic, "billing");
+    }
+
+    private static void reject(QueueClient from, int records, int valueBytes) {
+        for (int i = 0; i < records; i++) {
+            String record = "{'value':{'type':'STRING','data':'" + "x".repeat(valueBytes) + "'}}";
+            ok(from.sendTo("POST", TOPICS + "/" + from.topic() + "/records", record));
+            from.acknowledge(entry(from.receive("{}"), "REJECT"));
+        }
+    }
+
+    private void configure(String name, String value) {
+        alter("{'name':'" + name + "','value':'" + value + "'}");
+    }
+
+    private void alter(String change) {
+        assertThat(queue.sendTo("POST", CONFIGS + ":alter", "{'data':[" + change + "]}")
+                        .status())
+                .isEqualTo(204);
+    }
+
+    private String config(String name) {
+        return api.get(CONFIGS)
+                .json()
+                .path("data")
+                .valueStream()
+                .filter(config -> config.path("name").asText().equals(name))
+                .map(config -> config.path("value").asText())
+                .findAny()
+                .orElse("");
     }
 
     @Test
@@ -129,10 +255,7 @@ abstract class QueueRoutesTest {
 
     @Test
     void groupKeepsItsOwnDeadLetterTopic() {
-        queue.sendTo(
-                "POST",
-                QUEUES.replace("queues", "groups/billing/configs:alter"),
-                "{'data':[{'name':'errors.deadletterqueue.topic.name','value':'dlq.all'}]}");
+        configure("errors.deadletterqueue.topic.name", "dlq.all");
 
         assertThat(queue.send("PUT", "", "{}").text()).contains("\"dead_letter_topic\":\"dlq.all\",\"dead_letters\":0");
     }
@@ -206,7 +329,7 @@ abstract class QueueRoutesTest {
         for (int i = 101; i <= 202; i++) {
             // The first page ends between two queues of one group.
             QueueClient each = new QueueClient(api, i % 2 == 0 ? "audit" : "orders", "g" + (100 + i / 2));
-            ok(each.send("PUT", "", "{}"));
+            ok(each.send("PUT", "", "{'dead_letters':false}"));
             created.add(each.group() + " " + each.topic());
         }
 

@@ -61,7 +61,6 @@ public final class ApplyCommand implements Runnable {
         try {
             JsonNode declaration = StrictJsonMapper.read(read());
             ApplyPlan plan = ApplyPlan.of(declaration, routesOf(connection.connect()), ApplyCommand::refusal, threads);
-            plan.warnings().forEach(warning -> note.accept("tidemark: " + warning));
             plan.leftovers(threads).forEach(note);
             if (plan.changes().isEmpty()) {
                 note.accept("Nothing differs.");

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = "manage the queues in which workers share the records of a topic",
         addMethodSubcommands = false,
         footer = {
-            "  tidemark queues create orders billing --start earliest --retry-backoff-ms 10s",
+            "  tidemark queues create orders billing --start earliest",
             "  tidemark queues receive orders billing --limit 5 --then accept",
             "  tidemark queues set-function orders billing --function http://127.0.0.1:9000/ --concurrency 20",
             "  tidemark queues seek orders billing --to -1h"
@@ -143,7 +142,7 @@ public final class QueuesCommand implements Runnable {
                             paramLabel = "N",
                             converter = Milliseconds.class,
                             description =
-                                    "how long a released record waits, such as 10s; it doubles each time (default: 0)")
+                                    "how long a released record waits, such as 30s; it doubles each time (default: 10s)")
                     Optional<Duration> retryBackoff,
             @Mixin ZoneOption times) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
@@ -163,21 +162,6 @@ public final class QueuesCommand implements Runnable {
                 .ifPresent(wanted -> listing.say(
                         "The group keeps its wait of " + waitMs + " ms. Change it with tidemark groups configure "
                                 + name.group + " tidemark.retry.backoff.ms=" + wanted.toMillis()));
-        if (waitMs == 0 && retryBackoff.isEmpty() && !hasSetWait(api, name.group)) {
-            listing.warn("the group sets no wait, so a short outage can use up all deliveries of a record."
-                    + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0.");
-        }
-    }
-
-    /** A user who may create a queue need not have the right to see the configs. */
-    private static boolean hasSetWait(ApiClient api, String group) {
-        try {
-            return api.list("/groups/" + ApiCall.encode(group) + "/configs").stream()
-                    .anyMatch(config -> config.path("name").asText().equals("tidemark.retry.backoff.ms")
-                            && !config.path("is_default").asBoolean());
-        } catch (ApiRefusal e) {
-            return false;
-        }
     }
 
     @Command(description = "take records of one partition, as a worker does; each call counts as a delivery")

@@ -275,7 +275,8 @@ class ManageCommandsIT {
     @Test
     void queueShowsWhatItsWorkersHaveDone() {
         writeThreeDays("parcels");
-        assertThat(run("queues create parcels packers --start earliest")).contains("Its lag is 3.");
+        assertThat(run("queues create parcels packers --start earliest --retry-backoff-ms 0"))
+                .contains("Its lag is 3.");
         assertThat(run("queues create parcels packers")).contains("exists");
 
         assertThat(run("queues receive parcels packers --limit 1 --then accept"))
@@ -336,16 +337,16 @@ class ManageCommandsIT {
     }
 
     @Test
-    void newQueueWarnsUnlessItsGroupSetsAWait() {
+    void newQueueWaitsTenSecondsUnlessItOrItsGroupSaysOtherwise() {
         run("topics create waits");
         run("groups configure hasty tidemark.retry.backoff.ms=0");
 
-        assertThat(result("queues create waits careless").err())
-                .contains("sets no wait")
-                .hasLineCount(1);
-        assertThat(result("queues create waits hasty").err()).isEmpty();
-        assertThat(result("queues create waits quick --retry-backoff-ms 0").err())
-                .isEmpty();
+        List.of("careless", "hasty", "quick --retry-backoff-ms 0")
+                .forEach(group -> run("queues create waits " + group));
+
+        assertThat(run("queues describe waits careless")).contains("\"retry_backoff_ms\":10000");
+        assertThat(run("queues describe waits hasty")).contains("\"retry_backoff_ms\":0");
+        assertThat(run("queues describe waits quick")).contains("\"retry_backoff_ms\":0");
         List.of("careless", "hasty", "quick").forEach(group -> run("queues delete waits " + group));
     }
 

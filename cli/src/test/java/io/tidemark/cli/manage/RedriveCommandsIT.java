@@ -64,8 +64,10 @@ final class RedriveCommandsIT {
     void redriveDoesNotPromiseTheLettersOfAnotherTopic() {
         for (String topic : List.of("cups", "pots")) {
             run("write " + topic + " tea");
-            run("queues create " + topic + " washers --start earliest");
+            run("queues create " + topic + " washers --start earliest --dead-letters false");
         }
+        run(
+                "groups configure washers errors.deadletterqueue.topic.name=dlq.washers errors.deadletterqueue.copy.record.enable=true");
         run("queues receive pots washers --then reject");
         await("queues describe pots washers", "\"dead_letters\":1");
         run("queues set-function cups washers" + option);

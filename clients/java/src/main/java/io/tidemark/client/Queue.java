@@ -2,11 +2,8 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +12,6 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The records of a topic, shared by all workers of one group. Only {@link #stop} is for other threads. */
 public final class Queue {
-    private static final int BACKOFF_MS = 10_000;
-
     private final Api api;
     private final String topic;
     private final String group;
@@ -176,28 +171,6 @@ public final class Queue {
     }
 
     void create() {
-        // The config comes first, so that no worker gets a record of an open transaction.
-        String configs = "/groups/" + Api.segment(group) + "/configs";
-        String isolation = "share.isolation.level";
-        try {
-            if (api.json("GET", configs, null)
-                    .path("data")
-                    .valueStream()
-                    .anyMatch(config -> config.path("name").asText().equals(isolation)
-                            && config.path("is_default").asBoolean())) {
-                api.json(
-                        "POST",
-                        configs + ":alter",
-                        Map.of("data", List.of(Map.of("name", isolation, "value", "read_committed"))));
-            }
-        } catch (TidemarkException e) {
-            if (e.status() != 403) {
-                throw e;
-            }
-            Api.LOG.log(
-                    Level.WARNING,
-                    "The queue may also deliver aborted records, because read_committed cannot be set: " + e.reason());
-        }
-        api.json("PUT", path, Json.object().put("start", "earliest").put("retry_backoff_ms", BACKOFF_MS));
+        api.json("PUT", path, Json.object().put("start", "earliest"));
     }
 }

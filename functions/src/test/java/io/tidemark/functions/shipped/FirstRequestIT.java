@@ -146,7 +146,8 @@ class FirstRequestIT {
                 PLACES.stream().map(topic -> post(CLUSTER + "/offsets:list", """
                     {"partitions":[{"topic_name":"%s","partition_id":0,"timestamp":%d}]}""".formatted(topic, START_MS + 15)));
             case "receiveDeliveries" ->
-                PLACES.stream().map(topic -> post(queue(topic, "first") + "/deliveries:receive", "{\"limit\":50}"));
+                PLACES.stream()
+                        .map(topic -> post(queue(topic, "first-" + topic) + "/deliveries:receive", "{\"limit\":50}"));
             case "acknowledgeDeliveries" -> {
                 String deliveries = queue("tail", "second") + "/deliveries";
                 JsonNode lock = StrictJsonMapper.read(sample.send("POST", deliveries + ":receive", "{}"))

@@ -379,7 +379,7 @@ final class QuotasIT {
     void throttledWorkerGetsNoRecordsButItsAcknowledgementApplies(String type) {
         SecureHttpClient worker = user(type, "consumer_byte_rate", 1);
         String queue = "topics/" + orders + "/queues/" + type;
-        admin.json("PUT", queue, "{'start':'earliest'}");
+        admin.json("PUT", queue, "{'start':'earliest','retry_backoff_ms':0}");
         String lock = worker.json("POST", queue + "/deliveries:receive", "{'limit':1}")
                 .at("/data/0/lock")
                 .asText();

@@ -173,7 +173,7 @@ final class CreationPageIT extends PageWithLogins {
     void newQueueHasNeitherSettingIfItsBoxesAreOff() {
         fillConsumer(ADMIN, "queue", unique("bare"));
         user.click("Keep records");
-        user.click("Wait 10 seconds");
+        user.click("Wait before");
 
         user.confirm("Create");
 
