@@ -39,17 +39,23 @@ class NewRecord(NamedTuple):
     partition: int | None = None
 
 
-class _Place(NamedTuple):
+class Position(NamedTuple):
+    """Where a record is stored."""
+
     partition: int
     offset: int
 
+    @property
+    def repeated(self) -> bool:
+        """Whether an earlier request with your idempotency key had stored the record.
 
-class Position(_Place):
-    """Where a record is stored: a tuple of its partition and its offset."""
+        That can be a try of this call whose reply was lost.
+        """
+        return isinstance(self, _RepeatedPosition)
 
-    repeated: bool = False
-    """Whether an earlier request with your idempotency key had stored the record. That can be a try of this call
-    whose reply was lost."""
+
+class _RepeatedPosition(Position):
+    """A third field would break `partition, offset = topic.write(...)`."""
 
 
 def checked_form(form: Form) -> Form:

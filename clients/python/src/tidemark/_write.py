@@ -13,7 +13,7 @@ from ._encoder import Encoder, Entry
 from ._errors import TidemarkError
 from ._http import Http, pause_s
 from ._log import warn
-from ._records import NewRecord, Position
+from ._records import NewRecord, Position, _RepeatedPosition
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -104,9 +104,8 @@ class Writer:
 
     def position(self) -> Position:
         report = self._http.parse(self._first_report)
-        position = Position(report["partition_id"], report["offset"])
-        position.repeated = self._may_repeat_a_call and self._has_met_earlier_call
-        return position
+        kind = _RepeatedPosition if self._may_repeat_a_call and self._has_met_earlier_call else Position
+        return kind(report["partition_id"], report["offset"])
 
     def is_full(self, count: int, size: int) -> bool:
         return count >= MAX_RECORDS or size >= self._batch_bytes
