@@ -3,12 +3,11 @@ package io.tidemark.queue;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.group.GroupId;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.FetchRequest;
-import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.Topic;
@@ -37,30 +36,25 @@ final class LetterCounter {
     }
 
     /** Returns empty if the letters cannot be read, or if a shared topic has too many. */
-    Optional<Long> count(PartitionFetcher fetcher, Topic letters) {
+    Optional<Long> count(PartitionFetcher fetcher, Topic letters, PartitionHead.Offsets log) {
         TopicPartition first = new TopicPartition(letters.name(), 0);
-        FetchRequest request = new FetchRequest(
-                first, 0, FETCH_BYTES, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty());
-        for (int fetches = 0; fetches < MAX_FETCHES && !CpuBudget.isUsedUp(); fetches++) {
-            FetchResult result = fetcher.fetch(request, new ResolvedPartition(letters, letters.partition(0)));
-            if (result instanceof FetchResult.OutOfRange deleted) {
-                request = request.withOffset(deleted.logStartOffset());
-            } else if (result instanceof FetchedBatches fetched) {
-                long from = request.offset();
-                for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
-                    batch.visit(
-                            HeapShare.LARGEST_PIECE_BYTES,
-                            (record, isTooLarge) -> record.offset() < from || take(record));
-                }
-                if (!isShared || fetched.nextOffset() >= fetched.highWatermark()) {
-                    return Optional.of(count + fetched.highWatermark() - fetched.nextOffset());
-                }
-                request = request.withOffset(fetched.nextOffset());
-            } else {
-                break;
+        long next = log.low();
+        for (int fetches = 0; next < log.high() && (fetches == 0 || isShared); fetches++) {
+            FetchRequest request = new FetchRequest(
+                    first, next, FETCH_BYTES, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty());
+            if (fetches == MAX_FETCHES
+                    || CpuBudget.isUsedUp()
+                    || !(fetcher.fetch(request) instanceof FetchedBatches fetched)) {
+                return Optional.empty();
             }
+            for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
+                batch.visit(
+                        HeapShare.LARGEST_PIECE_BYTES,
+                        (record, isTooLarge) -> record.offset() < request.offset() || take(record));
+            }
+            next = fetched.nextOffset();
         }
-        return Optional.empty();
+        return Optional.of(count + log.dropped().keptBetween(Math.min(next, log.high()), log.high()));
     }
 
     private boolean take(StoredRecord record) {

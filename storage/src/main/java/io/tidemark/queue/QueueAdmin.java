@@ -12,6 +12,7 @@ import io.tidemark.layout.ShareItem;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.record.KafkaError;
@@ -57,6 +58,7 @@ public final class QueueAdmin {
     private final GroupStore groups;
     private final PartitionReader reader;
     private final PartitionFetcher fetcher;
+    private final PartitionHeadStore heads;
     private final DeadLetterTopics deadLetterTopics;
     private final QueueFinder queues;
     private final ShareStore shares;
@@ -78,6 +80,7 @@ public final class QueueAdmin {
         this.groups = log.groups();
         this.reader = log.reader();
         this.fetcher = log.fetcher();
+        this.heads = log.heads();
         this.deadLetterTopics = log.deadLetterTopics();
         this.queues = queues;
         this.shares = shares;
@@ -163,15 +166,15 @@ public final class QueueAdmin {
 
     /** Returns how many letters the queue has in its dead-letter topic; empty if that is unknown. Throws if the store fails. */
     public Optional<Long> countLetters(QueueName name, TopicName letters) {
+        if (topics.topicNow(letters, List.of()) instanceof ResultOrError.Success<Topic> found
+                && topics.topic(name.topic(), List.of()) instanceof ResultOrError.Success<Topic> source) {
+            boolean isShared = sharesLetters(groups.recent(name.group()), source.value());
+            LetterCounter counter = new LetterCounter(source.value(), name.group(), isShared);
+            return heads.read(found.value().partition(0))
+                    .flatMap(head -> counter.count(fetcher, found.value(), head.offsets()));
+        }
         // A topic that only a config names does not exist before its first letter.
-        return topics.topicNow(letters, List.of()) instanceof ResultOrError.Success<Topic> found
-                        && topics.topic(name.topic(), List.of()) instanceof ResultOrError.Success<Topic> source
-                ? new LetterCounter(
-                                source.value(),
-                                name.group(),
-                                sharesLetters(groups.recent(name.group()), source.value()))
-                        .count(fetcher, found.value())
-                : Optional.of(0L);
+        return Optional.of(0L);
     }
 
     /**

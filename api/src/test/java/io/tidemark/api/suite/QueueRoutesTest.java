@@ -159,6 +159,11 @@ abstract class QueueRoutesTest {
 
         assertThat(large.status().path("dead_letters").asInt()).isEqualTo(9);
         assertThat(small.status().path("dead_letters").asInt()).isEqualTo(2);
+        ok(queue.sendTo(
+                "POST",
+                TOPICS + "/dlq.billing/records:delete",
+                "{'partitions':[{'partition_id':0,'before_offset':4}]}"));
+        assertThat(large.status().path("dead_letters").asInt()).isEqualTo(5);
         // The queues of a shared topic stay usable.
         ok(small.send("PUT", "", "{}"));
     }
