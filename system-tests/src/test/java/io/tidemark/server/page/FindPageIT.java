@@ -406,7 +406,7 @@ class FindPageIT extends PageWithLogins {
         user.sees(".uncompared", "such as \"800,50\" in amount");
         user.looksAt("uncompared");
         user.click("Export CSV");
-        user.sees(".export", "The export failed. Whether \"800,50\" in amount matches depends on the decimal mark");
+        user.sees(".export", "The export failed. Whether \"1,200\" in amount matches depends on the decimal mark");
 
         browser.run(
                 "(e => { e.value = 'point'; e.dispatchEvent(new Event('change')); })(document.querySelector('.uncompared select'))");
