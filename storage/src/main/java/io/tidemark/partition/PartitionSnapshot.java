@@ -129,14 +129,17 @@ public final class PartitionSnapshot {
                 : Optional.of(Duration.ofMillis(Math.max(0, now.toEpochMilli() - timestampMs)));
     }
 
-    /** A block of a joined segment can span months. Its times count as evenly spread over its offsets. */
+    /**
+     * A block can span a day, or months after a join. Its times count as evenly spread over its offsets. A batch that is
+     * not merged yet has its newest time. Otherwise a stream with some late records would keep the alarm of each reader on.
+     */
     private long timeAt(long offset) {
         for (Iterator<SegmentOrPage> parts = LogIterator.of(items, partition, head, offset); parts.hasNext(); ) {
             SegmentOrPage part = parts.next();
             for (BatchByteRange range : BatchByteRange.of(partition, part)) {
                 if (range.lastOffset() >= offset) {
                     long oldestMs = part instanceof LogSegment segment
-                            ? Math.max(segment.oldestMs(), range.minTimestampMs())
+                            ? (range.minTimestampMs() < 0 ? segment.oldestMs() : range.minTimestampMs())
                             : range.maxTimestampMs();
                     double ahead = Math.min(
                             1,

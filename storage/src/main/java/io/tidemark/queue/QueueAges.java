@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The age of a queue's oldest unfinished record, by the timestamp of its batch. It is zero without a lag.
+ * The age of a queue's oldest unfinished record, as {@code PartitionSnapshot.ageAt} estimates it. It is zero without a lag.
  *
  * @param partitions in their order; empty for one that could not be read
  */

@@ -427,6 +427,21 @@ final class SwapRulesTest {
     }
 
     @Test
+    void mergeDoesNotMakeABacklogYounger() {
+        log = empty();
+        List.of("a=v@10", "b=v@50", "c=v@90").forEach(log::append);
+
+        log.merge();
+
+        assertThat(Stream.of(0, 1, 2)
+                        .map(offset -> snapshot()
+                                .ageAt(offset, Instant.ofEpochMilli(100))
+                                .orElseThrow()
+                                .toMillis()))
+                .containsExactly(90L, 50L, 10L);
+    }
+
+    @Test
     void joinDoesNotMakeABacklogYounger() {
         settled("delete");
         join();
@@ -436,7 +451,7 @@ final class SwapRulesTest {
                                 .ageAt(offset, Instant.ofEpochMilli(100))
                                 .orElseThrow()
                                 .toMillis()))
-                .containsExactly(98L, 78L, 58L);
+                .containsExactly(100L, 79L, 58L);
     }
 
     @Test
