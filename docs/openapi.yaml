@@ -247,6 +247,11 @@ paths:
       description: |
         After the answer, the topic cannot be read or written any more, and its name can be used again. A topic with
         `tidemark.delete.protection=true` stays, and the status is 400.
+      parameters:
+        - name: topic_id
+          in: query
+          description: refuses a topic that was deleted and created again
+          schema: {type: string, format: uuid}
       responses:
         "204":
           description: the topic was deleted
@@ -4361,7 +4366,7 @@ components:
           type: integer
           format: int64
         lag_seconds:
-          description: age of the next record; 0 if all records are delivered
+          description: the age of the next record, measured as for a queue; 0 if all records are delivered
           type: integer
           format: int64
         tries:
@@ -4547,8 +4552,8 @@ components:
           format: int64
         lag_seconds:
           description: |
-            the age of the record at `start_offset`, by the highest timestamp of its batch; 0 without a lag, and null
-            if it could not be read
+            the age of the record at `start_offset`, as `docs/reference/delivery.md#metrics-of-the-lag` measures it; 0 without
+            a lag, and null if it could not be read
           type: [integer, "null"]
           format: int64
       additionalProperties: false

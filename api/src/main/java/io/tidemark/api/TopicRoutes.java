@@ -139,7 +139,18 @@ final class TopicRoutes {
     }
 
     private ApiReply deleteTopic(ApiRequest request) {
-        HttpErrorConverter.valueOf(service.tidemark().topics().delete(request.topic()));
+        TopicAdmin topics = service.tidemark().topics();
+        Optional<String> id = request.query().text("topic_id");
+        if (id.isEmpty()) {
+            HttpErrorConverter.valueOf(topics.delete(request.topic()));
+            return ApiReply.noContent();
+        }
+        // The permission was checked for the name, so the id must belong to it.
+        Topic topic = HttpErrorConverter.valueOf(topics.describe(request.topic()));
+        if (!topic.id().toString().equals(id.get())) {
+            throw request.query().invalid("topic_id", "is not the id of the topic that has this name now");
+        }
+        HttpErrorConverter.valueOf(topics.delete(topic.id()));
         return ApiReply.noContent();
     }
 

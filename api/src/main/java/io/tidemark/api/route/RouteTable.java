@@ -156,7 +156,8 @@ public final class RouteTable {
                     .body(JSON),
             onBothHosts("GET", TOPIC, ADMIN, "getTopic", DESCRIBE_TOPIC).query("include_authorized_operations"),
             onBothHosts("PATCH", TOPIC, ADMIN, "updateTopic", ALTER_TOPIC).body(JSON),
-            onBothHosts("DELETE", TOPIC, ADMIN, "deleteTopic", DELETE_TOPIC_OR_CLUSTER),
+            onBothHosts("DELETE", TOPIC, ADMIN, "deleteTopic", DELETE_TOPIC_OR_CLUSTER)
+                    .query("topic_id"),
             onBothHosts("GET", TOPIC + "/configs", ADMIN, "listTopicConfigs", DESCRIBE_TOPIC_CONFIGS),
             onBothHosts("POST", TOPIC + "/configs:alter", ADMIN, "alterTopicConfigs", ALTER_TOPIC_CONFIGS)
                     .body(JSON),

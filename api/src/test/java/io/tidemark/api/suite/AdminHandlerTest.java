@@ -41,6 +41,24 @@ abstract class AdminHandlerTest {
     }
 
     @Test
+    void deletionWithAnIdRemovesOnlyTheTopicThatHasBothNameAndId() {
+        String ownId = api.get(ORDERS).json().path("topic_id").textValue();
+        String otherId = api.post(TOPICS, "{\"topic_name\":\"other\"}")
+                .json()
+                .path("topic_id")
+                .textValue();
+
+        assertThat(api.send("DELETE", ORDERS + "?topic_id=" + otherId, Map.of(), "")
+                        .status())
+                .isEqualTo(400);
+        assertThat(api.get(TOPICS).json().path("data")).hasSize(2);
+        assertThat(api.send("DELETE", ORDERS + "?topic_id=" + ownId, Map.of(), "")
+                        .status())
+                .isEqualTo(204);
+        assertThat(api.get(ORDERS).status()).isEqualTo(404);
+    }
+
+    @Test
     void describeOfDeletedTopicReturns404() {
         assertThat(api.get(TOPICS).json().at("/data/0/topic_name").textValue()).isEqualTo("orders");
         assertThat(api.get(ORDERS).json().path("topic_id").textValue()).hasSize(36);
