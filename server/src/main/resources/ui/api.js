@@ -110,6 +110,9 @@ export const remove = (path) => call(cluster + path, { method: 'DELETE' });
 const url = (path) => location.origin + cluster + path;
 export const topicPath = (topic) => `/topics/${segment(topic)}`;
 
+/** Returns what tells a topic from an earlier one with its name. */
+export const topicId = async (topic) => (await get(topicPath(topic))).topic_id;
+
 /** Returns a name as a part of a path. A browser resolves dots even if they are encoded, and would call another route. */
 export function segment(name) {
   if (['', '.', '..'].includes(name)) {

@@ -1,15 +1,15 @@
 // @ts-check
 
-/** Asks before a topic is deleted, and names all that goes with it, and what stays. */
+/** Asks before a topic is deleted, and names all that goes with it, and what stays. Judges the deletion again when it is saved. */
 
-import { get, getAtRoot, getIfKnown, list, remove, segment, topicPath, user } from './api.js';
+import { get, getAtRoot, getIfKnown, list, remove, segment, topicId, topicPath, user, withQuery } from './api.js';
 import { ask } from './dialog.js';
 import { field, h, redraw, textInput } from './dom.js';
 import { count, number, offsetsIn } from './format.js';
 import { backlog } from './groups.js';
 
 /**
- * @typedef {{goes: string[], stays: string[]}} Effects
+ * @typedef {{id: string, records: number, goes: string[], stays: string[]}} Effects
  * @typedef {{consumer_group_id: string, consumer_count: number, authorized_operations: string[]}} Group
  */
 
@@ -22,17 +22,14 @@ const PARALLEL = 4;
  */
 export async function askToDelete(topic, allowed) {
   let shown = await effectsOf(topic, allowed);
-  const records = h('span');
   const lists = h('div', { class: 'effects' });
   const name = textInput({ input: () => (confirm.disabled = name.value !== topic) });
   /** @type {(lines: any[]) => HTMLElement} */
   const bullets = (lines) => h('ul', {}, lines.map((line) => h('li', {}, line)));
   const draw = () => redraw(lists,
-    h('p', {}, 'This deletes for good:'), bullets([records, ...shown.goes]),
+    h('p', {}, 'This deletes for good:'), bullets([`all records, now about ${number(shown.records)}`, ...shown.goes]),
     shown.stays.length > 0 && [h('p', {}, 'These stay:'), bullets(shown.stays)],
     Boolean(user) && h('p', { class: 'quiet' }, 'The ACLs stay. Consumers that you may not see are not listed.'));
-  const { data: partitions } = await get(`${topicPath(topic)}/partitions`, undefined);
-  records.textContent = `all records, now about ${number(partitions.reduce((total, each) => total + offsetsIn(each), 0))}`;
   draw();
   const confirm = ask({
     title: `Delete the topic ${topic}?`,
@@ -42,11 +39,12 @@ export async function askToDelete(topic, allowed) {
     change: async () => {
       const before = shown;
       shown = await effectsOf(topic, allowed);
-      if (shown.goes.some((line) => !before.goes.includes(line))) {
+      const news = newsBetween(before, shown);
+      if (news) {
         draw();
-        throw new Error('The consumers of this topic have changed. Read the list again, and then confirm.');
+        throw new Error(`${news} Read the list again, and then confirm.`);
       }
-      await remove(topicPath(topic));
+      await remove(withQuery(topicPath(topic), { topic_id: shown.id }));
       return `Deleted the topic ${topic}.`;
     },
     after: () => (location.hash = '/'),
@@ -54,10 +52,25 @@ export async function askToDelete(topic, allowed) {
   confirm.disabled = true;
 }
 
+/** @type {(before: Effects, now: Effects) => string | false} */
+function newsBetween(before, now) {
+  if (now.id !== before.id) {
+    return 'Somebody has deleted this topic, and created another one with its name.';
+  }
+  // A busy topic always has some more, and must still be deletable.
+  if (now.records > 2 * before.records) {
+    return 'The topic has many more records than the list has said.';
+  }
+  return now.goes.some((line) => !before.goes.includes(line)) && 'The consumers of this topic have changed.';
+}
+
 /** @type {(topic: string, allowed: string[]) => Promise<Effects>} */
 async function effectsOf(topic, allowed) {
   const path = topicPath(topic);
-  const [subscriptions, queueNames, groups, table, subjects] = await Promise.all([
+  // The id is read first, so that it is never newer than the rest.
+  const id = await topicId(topic);
+  const [{ data: partitions }, subscriptions, queueNames, groups, table, subjects] = await Promise.all([
+    get(`${path}/partitions`, undefined),
     allowed.includes('READ') ? list(`${path}/subscriptions`) : [],
     list('/queues'),
     groupsOf(topic),
@@ -69,6 +82,8 @@ async function effectsOf(topic, allowed) {
   const letters = [...subscriptions.filter((each) => each.dead_letters).map((each) => `${topic}.${each.subscription_name}.dead`),
     ...queues.map((queue) => queue.dead_letter_topic)];
   return {
+    id,
+    records: /** @type {any[]} */ (partitions).reduce((total, each) => total + offsetsIn(each), 0),
     goes: [
       ...subscriptions.map((each) => `the subscription ${each.subscription_name}, which calls ${each.function}`),
       ...queues.map((queue) => `the queue ${queue.group_id}, ${queue.function ? `which calls ${queue.function.function}` : 'whose workers get no more records'}`),

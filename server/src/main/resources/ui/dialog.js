@@ -18,6 +18,18 @@ export const reportDone = (text) => flash('done', text);
 export const reportProblem = (text) => flash('notice', text);
 
 /**
+ * Fails if a thing is no longer what its view has shown, as when another one has got its name. The view is then drawn anew.
+ *
+ * @param shown and `now` say what the thing is. They leave out what changes while it runs.
+ */
+export async function requireSame(noun, shown, now, refresh) {
+  if (JSON.stringify(shown) !== JSON.stringify(now)) {
+    await refresh();
+    throw new Error(`The ${noun} has changed since the page has shown it, so it stays. Cancel, and look at it again.`);
+  }
+}
+
+/**
  * Opens a form above the page, and returns the button that confirms it. If the change fails, the form stays open and
  * shows why.
  *

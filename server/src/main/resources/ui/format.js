@@ -45,6 +45,9 @@ export function duration(ms) {
   return count(ms / length, unit);
 }
 
+/** Says what the `lag_seconds` of a queue or a subscription means. */
+export const AGE_NOTE = 'An age goes by the newest timestamp in the batch of the next record. A single record can be older.';
+
 /** Returns a length of time in its largest unit, rounded down. */
 export function roughDuration(ms) {
   const [length, unit] = UNITS.find(([least]) => ms >= least) ?? UNITS.at(-1);

@@ -1,7 +1,7 @@
 /** Views for consumer groups. */
 
 import { get, getIfKnown, post, remove, segment, user } from './api.js';
-import { ask } from './dialog.js';
+import { ask, requireSame } from './dialog.js';
 import { button, card, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
 import { count, number, sum, words } from './format.js';
 import { Listing } from './listing.js';
@@ -62,7 +62,7 @@ export async function showGroup(main, isCurrent, id) {
       up: ['groups', 'Consumer groups'],
       subtitle: [words(group.state), ` · ${count(members.length, 'member')}`, lags.length > 0 && ` · ${count(sum(lags, 'lag'), 'record')} behind`],
       tools: [button('Refresh', refresh),
-        may(group, 'DELETE') && button('Delete group…', () => askToDelete(id), { class: 'quiet-button problem', disabled: isBusy })],
+        may(group, 'DELETE') && button('Delete group…', () => askToDelete(id, lags, refresh), { class: 'quiet-button problem', disabled: isBusy })],
     }),
     isBusy && (may(group, 'READ') || may(group, 'DELETE')) && h('p', { class: 'caption' }, HAS_MEMBERS),
     topics.length ? topics : h('p', { class: 'card quiet' }, `The group has no offsets${user ? ' in topics that you may see' : ''}.`),
@@ -105,13 +105,18 @@ async function positions(id, topic) {
     .map((lag) => ({ partition: lag.partition_id, next: lag.current_offset, lag: lag.lag }));
 }
 
-function askToDelete(id) {
+function askToDelete(id, shown, refresh) {
+  const offsetsIn = (lags) => lags.filter(hasCommit).map((lag) => [lag.topic_name, lag.partition_id, lag.current_offset]);
   ask({
     title: `Delete the group ${id}?`,
     content: h('p', {}, 'It loses its offsets in all topics. A consumer that comes back begins where its auto.offset.reset says. Its configs and ACLs stay.'),
     verb: 'Delete',
     isDangerous: true,
-    change: () => remove(groupPath(id)).then(() => `Deleted the group ${id}.`),
+    change: async () => {
+      await requireSame('group', offsetsIn(shown), offsetsIn(await backlog(id)), refresh);
+      await remove(groupPath(id));
+      return `Deleted the group ${id}.`;
+    },
     after: () => (location.hash = '/groups'),
   });
 }

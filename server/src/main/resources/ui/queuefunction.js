@@ -1,7 +1,7 @@
 /** The function of a queue: its state, its pause, and the dialogs that set it, remove it and redrive its dead letters. */
 
-import { post, put, remove } from './api.js';
-import { ask, reportDone } from './dialog.js';
+import { get, post, put, remove } from './api.js';
+import { ask, reportDone, requireSame } from './dialog.js';
 import { button, card, checkbox, facts, field, h, textInput } from './dom.js';
 import { age, count, moment, number } from './format.js';
 import { mayOnCluster } from './rights.js';
@@ -79,7 +79,11 @@ function askToRemove(queue, path, after) {
     content: h('p', {}, 'The function gets no more calls, and a redrive ends. The queue keeps its records.'),
     verb: 'Remove',
     isDangerous: true,
-    change: () => remove(`${path}/function`).then(() => `Removed the function of ${queue.group_id}.`),
+    change: async () => {
+      await requireSame('function', queue.function.function, (await get(path)).function?.function, after);
+      await remove(`${path}/function`);
+      return `Removed the function of ${queue.group_id}.`;
+    },
     after,
   });
 }

@@ -1,9 +1,9 @@
 /** Views for queues. */
 
-import { get, getIfKnown, list, post, put, remove, segment, topicPath, user } from './api.js';
-import { ask } from './dialog.js';
+import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user } from './api.js';
+import { ask, requireSame } from './dialog.js';
 import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
-import { count, duration, number, roughDuration, sum } from './format.js';
+import { AGE_NOTE, count, duration, number, roughDuration, sum } from './format.js';
 import { Listing } from './listing.js';
 import { functionCard, functionState } from './queuefunction.js';
 import { askForReset, seekEach } from './reset.js';
@@ -36,8 +36,8 @@ export async function showQueues(main, isCurrent) {
 
 /** Shows how far a queue has come in each partition. */
 export async function showQueue(main, isCurrent, topic, group) {
-  const [queue, onTopic, onGroup] = await Promise.all([
-    get(pathOf({ topic_name: topic, group_id: group })), topicRights(topic), groupRights(group)]);
+  const [queue, onTopic, onGroup, idOfTopic] = await Promise.all([
+    get(pathOf({ topic_name: topic, group_id: group })), topicRights(topic), groupRights(group), topicId(topic)]);
   if (!isCurrent()) {
     return;
   }
@@ -48,12 +48,12 @@ export async function showQueue(main, isCurrent, topic, group) {
   redraw(main,
     title(group, {
       up: ['queues', 'Queues'],
-      subtitle: `${count(queue.lag, 'record')} behind${queue.lag_seconds ? `, the oldest ${age(queue)} old` : ''}`,
+      subtitle: `${count(queue.lag, 'record')} behind${queue.lag_seconds ? `, the next batch ${age(queue)} old` : ''}`,
       tools: [
         button('Refresh', refresh),
         onGroup.includes('ALTER_CONFIGS') && button('Change wait…', () => askForWait(queue, refresh)),
         may('READ') && button('Reset…', () => askForReset(asConsumer(queue), refresh)),
-        may('DELETE') && button('Delete…', () => askToDelete(queue), { class: 'quiet-button problem' })],
+        may('DELETE') && button('Delete…', () => askToDelete(queue, idOfTopic, refresh), { class: 'quiet-button problem' })],
     }),
     card(facts([
       ['Topic', link('topics', topic)],
@@ -65,8 +65,9 @@ export async function showQueue(main, isCurrent, topic, group) {
       skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before they were finished`],
     ]), !may('READ') && lacking('READ', 'group and the topic', 'A reset')),
     functionCard(queue, pathOf(queue), onTopic, refresh),
-    card(table([PARTITION, ...['First unfinished', 'Lag', 'Held', 'Waiting', 'Oldest'].map(numeric)],
-      queue.partitions.map((each) => [each.partition_id, ...[each.start_offset, each.lag, each.held, each.waiting].map(number), age(each)]))));
+    card(table([PARTITION, ...['First unfinished', 'Lag', 'Held', 'Waiting', 'Age'].map(numeric)],
+      queue.partitions.map((each) => [each.partition_id, ...[each.start_offset, each.lag, each.held, each.waiting].map(number), age(each)])),
+      queue.lag > 0 && h('p', { class: 'caption' }, AGE_NOTE)));
 }
 
 /** Returns the state, the lag and the button of a queue, for the list of a topic's consumers. `selectedTime` is a function. */
@@ -173,13 +174,19 @@ async function settingsOf(group) {
   return { letters: own('errors.deadletterqueue.topic.name'), wait: own('tidemark.retry.backoff.ms') };
 }
 
-function askToDelete(queue) {
+function askToDelete(queue, idOfTopic, refresh) {
+  const identity = (id, each) => [id, each.function?.function, each.dead_letter_topic];
   ask({
     title: `Delete the queue ${queue.group_id}?`,
     content: h('p', {}, 'Its workers get no more records, and its position is lost. The records and the dead letters stay.'),
     verb: 'Delete',
     isDangerous: true,
-    change: () => remove(pathOf(queue)).then(() => `Deleted the queue ${queue.group_id}.`),
+    change: async () => {
+      const now = await Promise.all([topicId(queue.topic_name), get(pathOf(queue))]);
+      await requireSame('queue', identity(idOfTopic, queue), identity(...now), refresh);
+      await remove(pathOf(queue));
+      return `Deleted the queue ${queue.group_id}.`;
+    },
     after: () => (location.hash = '/queues'),
   });
 }

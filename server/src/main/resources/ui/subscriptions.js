@@ -1,9 +1,9 @@
 /** Views for subscriptions. */
 
-import { get, getIfKnown, list, post, put, remove, segment, topicPath, user } from './api.js';
-import { ask, reportDone } from './dialog.js';
+import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user } from './api.js';
+import { ask, requireSame, reportDone } from './dialog.js';
 import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, textInput, title } from './dom.js';
-import { count, moment, number, roughDuration, sum, words } from './format.js';
+import { AGE_NOTE, count, moment, number, roughDuration, sum, words } from './format.js';
 import { Listing } from './listing.js';
 import { askForReset, seekEach } from './reset.js';
 import { hasServer, lacking, mayOnCluster, topicRights } from './rights.js';
@@ -60,7 +60,8 @@ async function ofEachTopic() {
 export async function showSubscription(main, isCurrent, topic, name) {
   const names = { topic_name: topic, subscription_name: name };
   const letters = isRedrive(names) ? topic : `${topic}.${name}.dead`;
-  const [subscription, allowed, allowedOnLetters] = await Promise.all([get(pathOf(names)), topicRights(topic), topicRights(letters)]);
+  const [subscription, allowed, allowedOnLetters, idOfTopic] = await Promise.all([
+    get(pathOf(names)), topicRights(topic), topicRights(letters), topicId(topic)]);
   const redriveName = { topic_name: letters, subscription_name: 'redrive' };
   const mayHaveRedrive = subscription.dead_letters && !isRedrive(names);
   const redrive = mayHaveRedrive && allowedOnLetters.includes('READ') && await getIfKnown(pathOf(redriveName));
@@ -80,7 +81,7 @@ export async function showSubscription(main, isCurrent, topic, name) {
         button('Refresh', refresh),
         subscriptionButtons({ ...subscription, reason: subscription.reason ?? redrive?.reason }, allowed, refresh),
         mayControl(allowed) && mayHaveRedrive && button('Redrive…', () => askToRedrive(subscription, refresh)),
-        mayOnCluster('ALTER') && button('Delete…', () => askToDelete(subscription), { class: 'quiet-button problem' })],
+        mayOnCluster('ALTER') && button('Delete…', () => askToDelete(subscription, idOfTopic, refresh), { class: 'quiet-button problem' })],
     }),
     card(facts([
       subscription.reason && ['Why it waits', h('span', { class: 'problem' }, subscription.reason)],
@@ -102,7 +103,8 @@ export async function showSubscription(main, isCurrent, topic, name) {
     ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset or redrive')),
     card(table([PARTITION, 'State', ...['Position', 'Lag', 'Failed tries', 'Dead letters'].map(numeric), 'Last error'],
       partitions.map((each) => [each.partition_id, words(each.state),
-        ...[each.next_offset, each.lag, each.tries, each.dead_letters].map(number), errorText(each.last_error) ?? '–']))));
+        ...[each.next_offset, each.lag, each.tries, each.dead_letters].map(number), errorText(each.last_error) ?? '–'])),
+      sum(partitions, 'lag') > 0 && h('p', { class: 'caption' }, AGE_NOTE)));
 }
 
 function redriveText({ state, partitions }) {
@@ -182,14 +184,20 @@ function askToRedrive(subscription, after) {
   });
 }
 
-function askToDelete(subscription) {
+function askToDelete(subscription, idOfTopic, refresh) {
+  const identity = (id, each) => [id, each.function, each.start, each.filters];
   const name = subscription.subscription_name;
   ask({
     title: `Delete the subscription ${name}?`,
     content: h('p', {}, 'Its function gets no more records, not even from a redrive, and its position is lost. Its dead letters stay.'),
     verb: 'Delete',
     isDangerous: true,
-    change: () => remove(pathOf(subscription)).then(() => `Deleted the subscription ${name}.`),
+    change: async () => {
+      const now = await Promise.all([topicId(subscription.topic_name), get(pathOf(subscription))]);
+      await requireSame('subscription', identity(idOfTopic, subscription), identity(...now), refresh);
+      await remove(pathOf(subscription));
+      return `Deleted the subscription ${name}.`;
+    },
     after: () => (location.hash = '/subscriptions'),
   });
 }

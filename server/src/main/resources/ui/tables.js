@@ -2,7 +2,7 @@
 
 import { get, getAtRoot, getIfKnown, list, post, remove, topicPath, user } from './api.js';
 import { alterConfigs } from './consent.js';
-import { ask } from './dialog.js';
+import { ask, requireSame } from './dialog.js';
 import { button, checkbox, copyButton, field, h, redraw, title } from './dom.js';
 import { form } from './form.js';
 import { count, number } from './format.js';
@@ -48,17 +48,22 @@ export async function showTable(main, isCurrent, topic) {
   }
 }
 
+/** Returns what differs for another table of this name. Each run writes a new file of metadata into the same folder. */
+const identityOf = async (table) =>
+  [(await getIfKnown(topicPath(table.topic_name)))?.topic_id, table.state, table.columns, table.metadata_location?.replace(/[^/]*$/, '')];
+
 /** Shows the table of a topic in `panel`, or the form that creates it. */
 export async function fillTablePanel(panel, topic) {
   const refresh = () => fillTablePanel(panel, topic);
   const [table, allowed, subjects] = await Promise.all([getIfKnown(tablePath(topic)), topicRights(topic), getAtRoot('/subjects')]);
+  const identity = table && allowed.includes('DELETE') && await identityOf(table);
   const hasSchema = subjects.includes(`${topic}-value`);
   const mayAddSchema = hasSchema && table?.state === 'ACTIVE' && allowed.includes('ALTER_CONFIGS')
     && !/true/i.test((await get(`${topicPath(topic)}/configs/${FROM_SCHEMA}`)).value);
   const offer = () => (allowed.includes('ALTER_CONFIGS')
     ? creation(topic, hasSchema, refresh)
     : lacking('ALTER_CONFIGS', 'topic', 'This topic has no table. Creating one'));
-  redraw(panel, h('div', { class: 'iceberg' }, table ? details(table, allowed, mayAddSchema, refresh) : offer()));
+  redraw(panel, h('div', { class: 'iceberg' }, table ? details({ ...table, identity }, allowed, mayAddSchema, refresh) : offer()));
 }
 
 function configure(topic, configs) {
@@ -116,7 +121,7 @@ function details(table, allowed, mayAddSchema, refresh) {
       table.state === 'PAUSED' && action('Resume', () => enable('true')),
       mayAddSchema && button('Add the columns of the schema…', () => askToAddSchema(table.topic_name, refresh)),
       mayRepair && button('Repair…', () => askToRepair(table.topic_name, refresh)),
-      table.state !== 'DROPPING' && allowed.includes('DELETE') && button('Drop table…', () => askToDrop(table.topic_name, refresh))),
+      table.state !== 'DROPPING' && allowed.includes('DELETE') && button('Drop table…', () => askToDrop(table, refresh))),
   ];
 }
 
@@ -140,13 +145,18 @@ function askToRepair(topic, after) {
   });
 }
 
-function askToDrop(topic, after) {
+function askToDrop(table, after) {
+  const topic = table.topic_name;
   ask({
     title: `Drop the table of ${topic}?`,
     content: h('p', {}, 'All its rows are deleted. This cannot be undone. The topic and its configs stay.'),
     verb: 'Drop',
     isDangerous: true,
-    change: () => remove(tablePath(topic)).then(() => `Dropped the table of ${topic}.`),
+    change: async () => {
+      await requireSame('table', table.identity, await identityOf(await get(tablePath(topic))), after);
+      await remove(tablePath(topic));
+      return `Dropped the table of ${topic}.`;
+    },
     after,
   });
 }

@@ -46,6 +46,19 @@ class QueuesPageIT extends PageWithLogins {
 
     @Test
     @Nightly
+    void ageSaysWhatItMeasures() throws IOException {
+        String old = newTopic("old", 1);
+        admin.json("POST", "topics/" + old + "/records", "{'timestamp':'2020-01-01T00:00:00Z'}");
+        admin.json("PUT", "topics/" + old + "/queues/" + group, "{'start':'earliest'}");
+
+        open(ADMIN, "queues/" + old + "/" + group);
+
+        assertThat(user.sees("main", "1 record behind")).contains("the next batch", "A single record can be older");
+        user.looksAt("queue-age");
+    }
+
+    @Test
+    @Nightly
     void queueShowsRecordsThatItsDeadLetterTopicRefuses() throws IOException {
         admin.send(
                 "POST",
