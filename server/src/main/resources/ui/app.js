@@ -26,6 +26,7 @@ let staying;
 async function show() {
   const [path, query = ''] = location.hash.slice(1).split('?');
   document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
+  reportProblem(''); // it was about the address before
   if (staying?.path === path) {
     await staying.update();
     return;

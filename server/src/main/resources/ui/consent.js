@@ -11,33 +11,40 @@ import { configText } from './units.js';
 
 /** @type {(topic: string, data: Array<{name: string, value?: string, operation?: string}>) => Promise<unknown>} */
 export const alterConfigs = (topic, data) => withConsent(
-  data.map(({ name, value }) => `${name} becomes ${value === undefined ? 'its default' : configText(name, value) || 'empty'}.`).join(' '),
   (allow) => post(`${topicPath(topic)}/configs:alter`, { data, allow }, undefined, undefined));
 
 /** @type {(topic: string, total: number) => Promise<unknown>} */
-export const addPartitions = (topic, total) => withConsent(`${topic} gets ${total} partitions.`,
+export const addPartitions = (topic, total) => withConsent(
   (allow) => patch(topicPath(topic), { partitions_count: total, allow }, undefined, undefined));
 
-/** @type {(change: string, send: (allow: string[]) => Promise<unknown>, allow?: string[]) => Promise<unknown>} */
-function withConsent(change, send, allow = []) {
+/** @type {(send: (allow: string[]) => Promise<unknown>, allow?: string[]) => Promise<unknown>} */
+function withConsent(send, allow = []) {
   return send(allow).catch(async (error) => {
     if (error.errorName !== 'CONSENT_NEEDED') {
       throw error;
     }
     /** @type {Need[]} */
     const needs = error.needs;
-    if (!(await agrees(change, needs))) {
+    if (!(await agrees(needs))) {
       throw new Error('Nothing was changed.');
     }
-    return withConsent(change, send, [...new Set([...allow, ...needs.map((need) => need.allow)])]);
+    return withConsent(send, [...new Set([...allow, ...needs.map((need) => need.allow)])]);
   });
 }
 
-/** @type {(change: string, needs: Need[]) => Promise<boolean>} */
-const agrees = (change, needs) => new Promise((answer) => {
+/**
+ * The API names a change as in "retention.ms -1 -> 604800000".
+ *
+ * @type {(reason: string) => string}
+ */
+const inWords = (reason) => reason.replace(/^(\S+) (.*?) -> (.*?)(?= can)/,
+  (_, name, before, after) => `Changing ${name} from ${configText(name, before) || 'empty'} to ${configText(name, after) || 'empty'}`);
+
+/** @type {(needs: Need[]) => Promise<boolean>} */
+const agrees = (needs) => new Promise((answer) => {
   const confirm = ask({
     title: 'This cannot be undone. Go on?',
-    content: [change, ...needs.map((need) => need.reason)].map((text) => h('p', {}, text)),
+    content: needs.map((need) => h('p', {}, inWords(need.reason))),
     verb: 'Go on',
     isDangerous: true,
     change: async () => {

@@ -41,7 +41,7 @@ export function consumersPanel(topic, allowed, selectedTime) {
     moreCells: (consumer) => consumer.moreCells?.(),
     empty: user ? 'This topic has no consumers that you may see.' : 'Nobody reads this topic with a stored position.',
   });
-  const hint = h('p', { class: 'caption', hidden: true }, 'If you select a time on the time line, a reset proposes it.');
+  const hint = h('p', { class: 'caption', hidden: true }, 'A reset proposes the time and the partition that you have selected.');
 
   async function load() {
     const [subscriptions, groups, queues] = await Promise.all([

@@ -4,6 +4,7 @@ import { get, offsets, post, topicPath } from './api.js';
 import { ask } from './dialog.js';
 import { field, h, options, redraw } from './dom.js';
 import { count, fromInput, number, offsetsBetween, sum, TIME_EXAMPLES, toInput, ZONE } from './format.js';
+import { readAddress } from './view.js';
 
 const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset: 'An offset' };
 
@@ -64,15 +65,19 @@ export function askForReset(consumer, after, selectedTime) {
 
   async function preview() {
     const current = ++previews;
-    const choice = { target: target.value, partition: partition.value, time: fromInput(time.value), offset: offset.value.trim() };
+    const choice = { target: target.value, time: fromInput(time.value), offset: offset.value.trim() };
     timeField.hidden = choice.target !== 'time';
     offsetField.hidden = choice.target !== 'offset';
     confirm.disabled = true;
     redraw(effect, h('span', { class: 'quiet' }, 'Counting…'));
     try {
       const state = await stateOf(consumer);
+      const isFirstAnswer = partition.length === 1;
       partition.append(...state.slice(partition.length - 1).map((each) => h('option', {}, each.partition)));
-      const ranges = state.filter((each) => !choice.partition || String(each.partition) === choice.partition);
+      if (isFirstAnswer) {
+        partition.value = state[readAddress().view.partition]?.partition ?? '';
+      }
+      const ranges = state.filter((each) => !partition.value || String(each.partition) === partition.value);
       const targets = await targetOffsets(consumer, ranges, choice);
       const planned = effectsOf(state, ranges.map((each, i) => ({ partition_id: each.partition, offset: targets[i] })));
       if (current === previews) {

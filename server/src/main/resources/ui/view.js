@@ -51,7 +51,14 @@ const FLAG = { read: (text) => (/^(true|false)$/.test(text) ? text === 'true' : 
 /** @type {Parameter<number>} */
 const NUMBER = { read: (text) => (/^\d{1,15}$/.test(text) ? Number(text) : undefined), write: String };
 /** @type {Parameter<number>} */
-const TIME = { read: (text) => (/^\d{4}\b/.test(text) && !Number.isNaN(Date.parse(text)) ? withinApi(Date.parse(text)) : undefined), write: iso };
+const TIME = {
+  read: (text) => {
+    // In a typed link, the "+" before a zone has become a space.
+    const time = Date.parse(text.replace(/(?<=:[\d.]+) (?=\d\d:?\d\d$)/, '+'));
+    return /^\d{4}\b/.test(text) && !Number.isNaN(time) ? withinApi(time) : undefined;
+  },
+  write: iso,
+};
 
 /** @type {{[Name in keyof Required<View>]: Parameter<Required<View>[Name]>}} */
 const PARAMETERS = {

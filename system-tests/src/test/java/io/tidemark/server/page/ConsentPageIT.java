@@ -31,7 +31,9 @@ class ConsentPageIT extends PageWithLogins {
 
         user.click("Save");
 
-        assertThat(user.sees("dialog", QUESTION)).contains("retention.ms");
+        assertThat(user.sees("dialog", QUESTION))
+                .contains("Changing retention.ms from forever to 2 days can delete records.")
+                .doesNotContain("172800000", "becomes");
         user.looksAt("consent");
         browser.press("Enter");
         user.sees(PROBLEM, "Nothing was changed");

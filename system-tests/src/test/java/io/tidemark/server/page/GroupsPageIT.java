@@ -110,6 +110,17 @@ class GroupsPageIT extends PageWithLogins {
     }
 
     @Test
+    void resetProposesThePartitionOfTheView() {
+        open(ADMIN, "topics/" + topic + "?partition=1&from=2026-05-20T00:10Z&tab=consumers");
+
+        user.click("Reset");
+
+        assertThat(user.sees("dialog", "again.")).contains("It reads 240 records again.");
+        user.confirm("Reset");
+        assertThat(offsets()).isEqualTo("43 10");
+    }
+
+    @Test
     void keyboardAloneResetsTheGroupAndKeepsItsPlace() {
         open(ADMIN, view);
         user.tabTo("Skip to the content");
@@ -178,7 +189,8 @@ class GroupsPageIT extends PageWithLogins {
     @Nightly
     void deletionOfATopicNamesAllThatGoesAlsoWhatComesDuringTheQuestion() throws IOException {
         String path = "topics/" + topic;
-        admin.json("PUT", path + "/subscriptions/mailer", "{'function':'http://127.0.0.1:1/mail'}");
+        String host = secure.server().url().toString();
+        admin.json("PUT", path + "/subscriptions/mailer", "{'function':'" + host + "/mail'}");
         Map<String, Object> settings = secure.clientSettings(ADMIN);
         settings.putAll(
                 Map.of("group.id", "without-commit", "enable.auto.commit", false, "auto.offset.reset", "earliest"));
@@ -192,18 +204,18 @@ class GroupsPageIT extends PageWithLogins {
             user.click("Delete topic");
             assertThat(user.sees("dialog", "now about 1,000"))
                     .contains(
-                            "subscription mailer, which calls http://127.0.0.1:1/mail",
+                            "subscription mailer, which calls " + host + "/mail",
                             "group " + group,
                             "without-commit, which has 1 running consumer",
                             "These stay: the dead letters in " + topic + ".mailer.dead");
             admin.json("PUT", path + "/queues/packers", "{}");
-            admin.json("PUT", path + "/queues/packers/function", "{'function':'http://127.0.0.1:1/pack'}");
+            admin.json("PUT", path + "/queues/packers/function", "{'function':'" + host + "/pack'}");
             user.fill("Type its name", topic);
 
             user.click("Delete");
 
             assertThat(user.sees("dialog", "have changed"))
-                    .contains("queue packers, which calls http://127.0.0.1:1/pack", "dlq.packers");
+                    .contains("queue packers, which calls " + host + "/pack", "dlq.packers");
             assertThat(admin.get(path).statusCode()).isEqualTo(200);
             user.looksAt("delete-topic");
             user.confirm("Delete");
