@@ -19,25 +19,22 @@ const isAll = (pattern, text) => new RegExp(`^(?:${pattern})$`, 'u').test(text);
 const literally = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 /**
- * Splits what the user has typed into its `conditions` and the rest, which is the text `search`. As in the commands, the
- * words behind a value belong to it, and those before a name too. `other` is what to type if they are meant as a text.
- * A condition with `beginsAlternative` follows an "or". `refusal` says why there can be no such search.
- *
- * @param fields the values of recent records by their paths. A name that they have needs no words before it.
+ * Splits what the user has typed into its `conditions` and the rest, which is the text `search`. Only the syntax decides,
+ * so an address always means the same search. The words before the first name are a text. As in the commands, the words
+ * behind a value belong to it, and those behind "and" or "or" to the next name. `other` is what to type if such words
+ * are meant the other way. A condition with `beginsAlternative` follows an "or". `refusal` says why there can be no such search.
  */
-export function readSearch(typed, fields = new Map()) {
-  const known = [...fields.keys()].flatMap((path) => [path, nameOf(path)]).filter((name) => name && typed.includes(name));
-  const unknown = typed.split(new RegExp(String.raw`(?:${AND}|${OR}(?<=[=<>].*)(?!\s+(?:and|or)\s))\s`, 'i'))
-    .map((part) => new RegExp(String.raw`^[^=!<>"]+\s${PATH}(?= ?[=!<>])`, 'u').exec(part.trim())?.[0])
-    .filter((name) => name && !known.some((end) => ` ${name}`.endsWith(` ${end}`)));
-  const names = [STRING, PATH, ...[...known, ...unknown].map(literally)].join('|');
+export function readSearch(typed) {
+  const [, ...laterParts] = typed.split(new RegExp(String.raw`(?:${AND}|${OR}(?!\s+(?:and|or)\s))(?<=[=<>].*)\s`, 'i'));
+  const longNames = laterParts.map((part) => /^[^=!<>"]+\s[^\s=!<>"]+(?= ?[=!<>])/.exec(part.trim())?.[0]).filter(Boolean);
+  const names = [STRING, PATH, ...longNames.map(literally)].join('|');
   // A phrase in quotes is matched too, so that nothing in it counts as a condition.
   const pattern = new RegExp(String.raw`(?<=^|\s)(?:(${names})${TEST}|${STRING})(?=[,;]?\s|$)`, 'gu');
-  // Base64 also ends with "=", so only a known field can have the empty value without quotes.
-  const found = [...typed.matchAll(pattern)]
-    .filter(([, name, , word, comparison]) => name && (word || comparison || fields.has(pathOf(textOf(name)))));
+  // Base64 also ends with "=", so the empty value needs quotes unless it stands beside another condition.
+  const found = [...typed.matchAll(pattern)].filter(([, name]) => name)
+    .filter(([, , , word, comparison], _, all) => word || comparison || all.length > 1);
   if (!found.length) {
-    return { conditions: [], search: (isAll(STRING, typed.trim()) ? textOf(typed.trim()) : typed) || undefined, refusal: refusalOf(typed, [], [typed], fields) };
+    return { conditions: [], search: (isAll(STRING, typed.trim()) ? textOf(typed.trim()) : typed) || undefined, refusal: refusalOf(typed, [], [typed]) };
   }
   const joint = new RegExp(`(?:${AND}|(${OR}))$`, 'i');
   const texts = [typed.slice(0, found[0].index).trim().replace(new RegExp(`(?:${AND})$`, 'i'), '')];
@@ -52,7 +49,7 @@ export function readSearch(typed, fields = new Map()) {
     after = next ? after.replace(joint, '') : after;
     const text = after.replace(new RegExp(String.raw`^(?:${AND})\s`, 'i'), '').trim();
     const more = word && !word.startsWith('"') && !isAll(STRING, text) ? after : '';
-    const before = unknown.includes(name) ? name.replace(/\S+$/, '') : '';
+    const before = longNames.includes(name) ? name.replace(/\S+$/, '') : '';
     texts.push(more ? '' : text);
     joined.push(before.trim(), more && text);
     shortest.push(whole.slice(before.length) + (endsWithOr ? ' or' : ''));
@@ -60,8 +57,11 @@ export function readSearch(typed, fields = new Map()) {
     return { text: whole + more, path: pathOf(textOf(name)), operator, value: (word ?? bound ?? '') + more, beginsAlternative };
   });
   const textIn = (parts) => textOf(parts.filter(Boolean).join(' '));
-  const other = joined.some(Boolean) ? `${shortest.join(' ')} ${quoted(textIn([...texts, ...joined]))}` : undefined;
-  return { conditions, other, search: textIn(texts) || undefined, refusal: refusalOf(typed, conditions, texts, fields) };
+  const [, longFirstName, rest] = /^\s*([^=!<>"]+?) ?([=!<>].*)$/s.exec(typed) ?? [];
+  const other = [
+    !texts[0] && joined.some(Boolean) && `${shortest.join(' ')} ${quoted(textIn([...texts, ...joined]))}`,
+    texts[0] && longFirstName && !/\s(and|or)\s/i.test(longFirstName) && quoted(longFirstName) + rest].find(Boolean);
+  return { conditions, other, search: textIn(texts) || undefined, refusal: refusalOf(typed, conditions, texts) };
 }
 
 const isKey = ({ path, operator }) => path === 'key' && operator === '=';
@@ -73,7 +73,7 @@ export const needsCase = (condition) => isKey(condition) || condition.operator =
 export const equalsText = ({ operator, value }) => operator === '=' && operand(value).startsWith('"') && !isTime(value);
 
 /** @param texts the typed words that belong to no condition */
-function refusalOf(typed, conditions, texts, fields) {
+function refusalOf(typed, conditions, texts) {
   const bare = typed.replace(new RegExp(STRING, 'gu'), '""').replace(/\([^()=<>]*\)/g, '');
   if (/^[^=<>]*[=<>].*\sor\s.*[=<>]/i.test(bare) && /(?:^|\s)\(+[^()=<>]*[=<>]/.test(bare)) {
     return 'Conditions have no parentheses. "and" binds tighter than "or": write a=1 and c=3 or b=2 and c=3.';
@@ -81,21 +81,20 @@ function refusalOf(typed, conditions, texts, fields) {
   if (conditions.some(isKey) && conditions.some((condition) => condition.beginsAlternative)) {
     return 'key= cannot be in an alternative. Search for each alternative on its own.';
   }
-  return [...texts.map((text) => !isAll(STRING, text.trim()) && unreadBound(text, fields)),
-    ...conditions.map((each) => unclear(each) && (unreadBound(each.value, fields) ?? unclear(each)))].find(Boolean);
+  return [...texts.map((text) => !isAll(STRING, text.trim()) && unreadBound(text)),
+    ...conditions.map((each) => unclear(each) && (unreadBound(each.value) ?? unclear(each)))].find(Boolean);
 }
 
-/** Returns whether the fields of the records can change how `readSearch` reads this. */
-export function dependsOnFields(typed) {
-  const { search, other } = readSearch(typed);
-  return /[=<>]/.test(typed) && (search ?? other) !== undefined;
+/** Returns a sentence if a text compares a name with digits that are neither a number nor a time. */
+function unreadBound(text) {
+  const [, name] = new RegExp(String.raw`(?:^|\s)(${STRING}|${PATH})(?<!-) ?[<>]=? ?[^\s\p{L}=<>]*\d`, 'u').exec(text) ?? [];
+  return name && `The search cannot compare ${textOf(name)} with that. Write a number as 1200.5, and a date as 2026-05-20.`;
 }
 
-/** Returns a sentence if a text compares a known field. So its bound is neither a number nor a time. */
-function unreadBound(text, fields) {
-  const name = [...fields.keys()].flatMap((path) => [path, nameOf(path)])
-    .find((each) => each && text.includes(each) && new RegExp(String.raw`(?:^|\s)"?${literally(each)}"? ?(?!<>)[<>]=? ?[^\s=]`, 'u').test(text));
-  return name && `The search cannot compare ${name} with that. Write a number as 1200.5, and a date as 2026-05-20.`;
+/** Returns those of the names that stand before an operator in the typed words, outside of quotes. */
+export function namesBeforeOperators(typed, names) {
+  const present = names.filter((name) => name && typed.includes(name)).map(literally);
+  return present.length ? typed.replace(new RegExp(STRING, 'gu'), '""').match(new RegExp(String.raw`(?<=^|\s)(?:${present.join('|')})(?= ?[=!<>])`, 'gu')) ?? [] : [];
 }
 
 /** Returns a sentence if the value of a condition looks like syntax. Double quotes say that the text is meant. */

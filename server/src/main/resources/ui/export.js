@@ -5,7 +5,7 @@ import { nameOf, quoted } from './conditions.js';
 import { CSV_HEADER, csvLine } from './csv.js';
 import { button, h, redraw } from './dom.js';
 import { count, size } from './format.js';
-import { committedFrom, rangePages } from './reader.js';
+import { committedFrom, lostOffsets, rangePages } from './reader.js';
 import { addUncompared, notCompared } from './search.js';
 import { selectionKey } from './view.js';
 
@@ -81,12 +81,14 @@ async function exportRecords(topic, { view, range, partitions }, format, { signa
   let bytes = parts[0].length;
   let written = 0;
   let hasGaps = false;
+  let lost = 0;
   let uncompared;
   let heldBack;
   const result = (note, command) => ({
-    file: new File(parts, `${topic}${command || hasGaps || aboutHeldBack(heldBack) ? '-incomplete' : ''}.${format}`, { type }),
+    file: new File(parts, `${topic}${command || hasGaps || lost || aboutHeldBack(heldBack) ? '-incomplete' : ''}.${format}`, { type }),
     report: `Exported ${count(written, 'committed record')}${notCompared(uncompared)}.`
-      + `${hasGaps ? ' Some are missing: they are too large for HTTP, or were deleted during the export.' : ''}${aboutHeldBack(heldBack)}${note}`,
+      + (lost ? ` Deleted before they were read: ${count(lost, 'offset')}.` : '')
+      + `${hasGaps ? ' Some are missing: they are too large for HTTP.' : ''}${aboutHeldBack(heldBack)}${note}`,
     command,
   });
   const pages = view.offset === undefined
@@ -100,7 +102,8 @@ async function exportRecords(topic, { view, range, partitions }, format, { signa
     const whole = page.data.filter((record) => !record.too_large);
     uncompared = addUncompared(uncompared, page.uncompared);
     heldBack ??= page.held_back?.filter((held) => held.may_be_in_range);
-    hasGaps ||= whole.length < page.data.length || Boolean(page.lost?.length);
+    hasGaps ||= whole.length < page.data.length;
+    lost += lostOffsets(page.lost);
     for (const record of whole) {
       const part = encoder.encode(line(record));
       bytes += part.length;

@@ -1,6 +1,6 @@
 /** Says which conditions probably mean something else than the user thinks, and why an answer is empty. The commands do the same, in SearchHints.java. */
 
-import { allowedEntry, equalsText, field, isNumber, isOrdering, isTime, nameOf, needsCase, operand, pathOf, quoted, textOf } from './conditions.js';
+import { allowedEntry, equalsText, field, isNumber, isOrdering, isTime, nameOf, namesBeforeOperators, needsCase, operand, pathOf, quoted, textOf } from './conditions.js';
 import { iso } from './format.js';
 import { nearestName } from './nearest.js';
 import { isObject, newest, sample } from './sample.js';
@@ -14,14 +14,16 @@ const PERIOD = /^[1-8]\d{3}(-\d\d){0,2}$/;
  * pay for a second scan, so a question that needs one gets no answer then.
  *
  * @param range the parameters `from`, `to`, `partition` and `decimal_mark`
- * @param conditions as `readSearch` returns them
+ * @param reading as `readSearch` returns it
  * @param hasRecords whether the answer has any; undefined for the live view
  */
-export async function hintsFor(topic, range, conditions, hasRecords, signal, ignoresCase) {
+export async function hintsFor(topic, range, { conditions, search }, hasRecords, signal, view) {
+  const { ignore_case: ignoresCase } = view;
+  const mayHideName = search !== undefined && !view.only_text && /[=<>]/.test(view.search);
   const areMet = hasRecords && !conditions.some((condition) => condition.beginsAlternative);
   const doubtful = conditions.filter((condition) => !areMet || condition.operator !== '=' || PERIOD.test(textOf(condition.value))
     || (!ignoresCase && hasCase(condition)) || isBareWord(condition));
-  if (hasRecords !== false && !doubtful.length) {
+  if (hasRecords !== false && !doubtful.length && !mayHideName) {
     return [];
   }
   const inRange = await sample(topic, range, signal);
@@ -48,7 +50,7 @@ export async function hintsFor(topic, range, conditions, hasRecords, signal, ign
 
   const rules = areMet ? [hiddenField, severalValues, wholePeriod, otherField, keptUnread, thousands]
     : [hiddenField, missingField, severalValues, wholePeriod, otherCase, otherField, keptUnread, thousands, textField, numberKey];
-  const hints = new Set();
+  const hints = new Set(mayHideName ? fieldsAsText(view.search, conditions, fields) : []);
   for (const condition of records.length ? doubtful : []) {
     for (const rule of areMet && condition.operator === '=' ? [wholePeriod, otherCase, otherField] : rules) {
       const hint = await rule(condition, { records, fields, conditions, find, finds, findInSample, range, ignoresCase });
@@ -62,7 +64,13 @@ export async function hintsFor(topic, range, conditions, hasRecords, signal, ign
 }
 
 /** Returns what to type for a condition. */
-const written = (path, operator, value) => (/\s(and|or)\s|[=!<>]/i.test(path) ? quoted(nameOf(path)) : nameOf(path)) + operator + value;
+const written = (path, operator, value) => (/[\s=!<>]/.test(path) ? quoted(nameOf(path)) : nameOf(path)) + operator + value;
+
+/** The syntax can take the name of a field as a text, or a part of that name. */
+const fieldsAsText = (typed, conditions, fields) => namesBeforeOperators(typed, [...fields.keys()].flatMap((path) => [path, nameOf(path)]))
+  .filter((name) => !conditions.some(({ path }) => path === pathOf(name)))
+  .map((name) => `The search has no condition for the field ${name}. ${/^[\p{L}_@$][\p{L}\p{N}_@$.-]*$/u.test(name)
+    ? `Write ${name}="" for the empty value, and compare only with a number or a time.` : `Put its name in double quotes: ${quoted(name)}`}`);
 
 const hiddenField = ({ path, operator, value }, { fields }) => !path.includes('.') && fields.has(`value.${path}`)
   && `${path} means the whole ${path} of a record. For the field with that name, write value.${path}${operator}${value}`;

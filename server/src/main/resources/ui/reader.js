@@ -1,6 +1,6 @@
 /**
- * The sources of the table. Each has `direction`, `next()`, which returns some records and whether they are the last,
- * and `command()`, which returns the curl command for the same records.
+ * The sources of the table. Each has `direction` and `next()`, which returns some records, whether they are the last, and
+ * the offsets that were `lost` before it reached them. It also has `command()`, which returns the curl command for the same records.
  */
 
 import { curlGet, get, patiently, post, topicPath, withQuery } from './api.js';
@@ -52,7 +52,7 @@ export function range(topic, query, pageSize, signal, { waiting, estimated }) {
       if (estimated && page.data.length < pageSize) {
         remainder.estimate(page, send);
       }
-      return { records: page.data, isLast: !page.next_page_token, uncompared: page.uncompared };
+      return { records: page.data, isLast: !page.next_page_token, uncompared: page.uncompared, lost: page.lost };
     },
     command: () => curlGet([withQuery(`${topicPath(topic)}/records`, { ...query, limit: pageSize, ...AS_SHOWN })]),
   };
@@ -61,18 +61,21 @@ export function range(topic, query, pageSize, signal, { waiting, estimated }) {
 /** The records of one partition from an offset on. */
 export function fromOffset(topic, partition, offset, pageSize, signal) {
   const start = Math.max(offset, partition.log_start_offset);
-  const records = forward(topic, partition.partition_id, start, partition.high_watermark, pageSize, signal);
+  const entries = forward(topic, pagesFrom(topic, partition, offset, partition.high_watermark, { limit: pageSize }, signal), signal);
   let taken = 0;
   let ahead;
   return {
     direction: FORWARD,
     async next() {
-      const page = [];
-      for (ahead ??= await records.next(); !ahead.done && page.length < pageSize; ahead = await records.next()) {
-        page.push(ahead.value);
+      const page = { records: [], lost: [] };
+      // A gap begins a new page, so that the table can show it in its place.
+      const fits = ({ lost }) => page.records.length < (lost ? 1 : pageSize);
+      for (ahead ??= await entries.next(); !ahead.done && fits(ahead.value); ahead = await entries.next()) {
+        page.lost.push(...ahead.value.lost ?? []);
+        page.records.push(...ahead.value.lost ? [] : [ahead.value]);
       }
-      taken += page.length;
-      return { records: page, isLast: ahead.done };
+      taken += page.records.length;
+      return { ...page, isLast: ahead.done };
     },
     command: () => curlGet([partitionPath(topic, partition.partition_id, { offset: start, limit: taken || pageSize })]),
   };
@@ -80,14 +83,14 @@ export function fromOffset(topic, partition, offset, pageSize, signal) {
 
 /** Yields the committed records of the same place, in pages like those of a range. */
 export async function* committedFrom(topic, partition, offset, signal) {
-  const { partition_id: id, log_start_offset: first, last_stable_offset: stable, high_watermark: end } = partition;
+  const { partition_id: id, last_stable_offset: stable, high_watermark: end } = partition;
   yield { data: [], held_back: [{ partition_id: id, offsets: Math.max(0, end - Math.max(offset, stable)), may_be_in_range: true }] };
-  yield* pagesBetween(topic, id, Math.max(offset, first), stable, { isolation_level: 'read_committed', limit: undefined }, signal);
+  yield* pagesFrom(topic, partition, offset, stable, { isolation_level: 'read_committed', limit: undefined }, signal);
 }
 
 /** Returns the record at an offset; undefined if there is none. */
 export async function recordAt(topic, partition, offset, signal) {
-  return (await forward(topic, partition, offset, offset + 1, 1, signal).next()).value;
+  return (await forward(topic, pagesBetween(topic, partition, offset, offset + 1, { limit: 1 }, signal), signal).next()).value;
 }
 
 /** Yields pages with the records between two offsets that meet a filter. Only a range has filters, so this finds their times first. */
@@ -116,19 +119,50 @@ async function* pagesBetween(topic, partition, start, end, query, signal) {
     if (page.next_offset <= offset) {
       return;
     }
-    yield { ...page, data: page.data.filter((record) => record.offset < end) };
+    yield { ...page, partition, data: page.data.filter((record) => record.offset < end) };
     offset = page.next_offset;
   }
 }
 
-/** A partition's route does not mark aborted records. They are the stable records that `read_committed` leaves out. */
-async function* forward(topic, partition, start, end, limit, signal) {
-  for await (const page of pagesBetween(topic, partition, start, end, { limit }, signal)) {
+/** Yields the pages of a partition. As in a range, it goes on behind deleted offsets, and a page names them in `lost`. */
+async function* pagesFrom(topic, { partition_id: id, log_start_offset: knownFirst }, start, end, query, signal) {
+  for (let [offset, first] = [start, knownFirst]; offset < end;) {
+    if (offset < first) {
+      yield { data: [], lost: [{ partition_id: id, from_offset: offset, to_offset: Math.min(first, end) }] };
+      offset = first;
+    }
+    try {
+      for await (const page of pagesBetween(topic, id, offset, end, query, signal)) {
+        yield page;
+        offset = page.next_offset;
+      }
+      return;
+    } catch (error) {
+      ({ log_start_offset: first } = await get(`${topicPath(topic)}/partitions/${id}`, signal));
+      if (first <= offset) {
+        throw error;
+      }
+    }
+  }
+}
+
+/** Returns the number of offsets in the field `lost` of a page. */
+export const lostOffsets = (lost = []) => lost.reduce((sum, gap) => sum + gap.to_offset - gap.from_offset, 0);
+
+/**
+ * Yields the records of a partition's pages, and between them each page with `lost`. A partition's route does not mark
+ * aborted records. They are the stable records that `read_committed` leaves out.
+ */
+async function* forward(topic, pages, signal) {
+  for await (const page of pages) {
+    if (page.lost) {
+      yield page;
+    }
     const stable = page.data.filter((record) => record.offset < page.last_stable_offset);
     const aborted = new Set(stable.map((record) => record.offset));
     if (stable.length) {
       const query = { isolation_level: 'read_committed' };
-      for await (const { data } of pagesBetween(topic, partition, stable[0].offset, stable.at(-1).offset + 1, query, signal)) {
+      for await (const { data } of pagesBetween(topic, page.partition, stable[0].offset, stable.at(-1).offset + 1, query, signal)) {
         data.forEach((record) => aborted.delete(record.offset));
       }
     }

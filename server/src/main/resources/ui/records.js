@@ -6,7 +6,7 @@ import { count, number } from './format.js';
 import { hintsFor } from './hints.js';
 import { follow } from './live.js';
 import { OpenedRecords } from './opened.js';
-import { fromOffset, range } from './reader.js';
+import { fromOffset, lostOffsets, range } from './reader.js';
 import { leftTo } from './remainder.js';
 import { recordRow } from './row.js';
 import { addUncompared, isSearch, notCompared } from './search.js';
@@ -29,6 +29,12 @@ const orderOf = (view) => view.order ?? (view.offset !== undefined || (hasTime(v
 /** The live view drops its oldest rows beyond these limits. */
 const MAX_LIVE_ROWS = 500;
 const MAX_LIVE_CHARACTERS = 10_000_000;
+
+const deleted = (offsets) => `Deleted before they were read: ${count(offsets, 'offset')}`;
+
+/** The row spans the most columns that the table can have. */
+const gapRow = (gap) => h('tr', { class: 'gap' }, h('td', { class: 'problem', colspan: 1000 },
+  `${deleted(lostOffsets([gap]))} of partition ${gap.partition_id}, from ${number(gap.from_offset)} to ${number(gap.to_offset - 1)}.`));
 
 /** The table of records, with its controls and the live view. */
 export class RecordTable {
@@ -147,6 +153,9 @@ export class RecordTable {
     this.offer.replaceChildren();
     this.source = undefined;
     this.shown = 0;
+    this.aborted = 0;
+    this.heldBack = 0;
+    this.lost = 0;
     this.hasAnswer = false;
     this.uncompared = undefined;
     this.#countUncompared(undefined);
@@ -205,13 +214,16 @@ export class RecordTable {
     const before = this.shown;
     const noun = isSearch(this.scene.filter) ? 'matching record' : 'record';
     for (let requests = 1; ; requests++) {
-      const { records, isLast, uncompared } = await this.source.next();
+      const { records, isLast, uncompared, lost } = await this.source.next();
       signal.throwIfAborted();
-      if (!this.shown) {
+      if (!this.shown && !this.lost) {
         this.#clear(); // removes the old rows only when the new ones are ready, so that the page does not jump
       }
       this.#learn(records);
-      this.body.append(...records.map((record) => this.#row(record)));
+      const rows = records.map((record) => this.#row(this.#counted(record)));
+      const gaps = (lost ?? []).map(gapRow);
+      this.body.append(...(this.source.direction.sign > 0 ? [...gaps, ...rows] : [...rows, ...gaps]));
+      this.lost += lostOffsets(lost);
       this.#countUncompared(uncompared);
       this.shown += records.length;
       this.hasAnswer = true;
@@ -220,7 +232,8 @@ export class RecordTable {
       if (!isLast && records.length < PAGE && this.scene.filter.key !== undefined) {
         this.indexHint.hidden = Boolean(this.scene.partitions[0].key_index);
       }
-      const found = `${count(this.shown, noun)}${isLast ? '' : ' so far'}${notCompared(this.uncompared)}, ${this.#orderWith(records, isLast)}`;
+      const found = `${count(this.shown - this.aborted - this.heldBack, noun)}${isLast ? '' : ' so far'}${notCompared(this.uncompared)}`
+        + `${this.#uncommitted()}, ${this.#orderWith(records, isLast)}${this.lost ? `. ${deleted(this.lost)}` : ''}`;
       const isFull = this.shown - before >= PAGE;
       if (isLast || isFull || requests === MAX_REQUESTS) {
         if (isLast && document.activeElement === this.more) {
@@ -229,7 +242,7 @@ export class RecordTable {
         this.search.answered(!this.shown);
         this.more.hidden = isLast;
         this.more.textContent = isFull ? 'Show more' : 'Search further';
-        this.status.textContent = isLast && !this.shown && !this.uncompared ? 'No records here.' : found;
+        this.status.textContent = isLast && !this.shown && !this.uncompared && !this.lost ? 'No records here.' : found;
         if (!before && isSearch(this.scene.filter)) {
           await this.#showHints(this.shown > 0, signal);
         }
@@ -239,6 +252,20 @@ export class RecordTable {
     }
   }
 
+  /** Counts and marks a record that the time line and an export leave out. */
+  #counted(record) {
+    const { last_stable_offset: stable, high_watermark: end } = this.scene.partitions[record.partition_id] ?? {};
+    const isHeldBack = !record.aborted && stable < end && record.offset >= stable;
+    this.aborted += record.aborted ? 1 : 0;
+    this.heldBack += isHeldBack ? 1 : 0;
+    return { ...record, isHeldBack };
+  }
+
+  #uncommitted() {
+    return (this.aborted ? ` (and ${number(this.aborted)} aborted)` : '')
+      + (this.heldBack ? ` (and ${number(this.heldBack)} that an open transaction holds back)` : '');
+  }
+
   #countUncompared(more) {
     this.uncompared = addUncompared(this.uncompared, more);
     this.search.showExample('table', this.uncompared?.example);
@@ -246,7 +273,7 @@ export class RecordTable {
 
   async #showHints(hasRecords, signal) {
     const { range: { from, to, partition, decimal_mark: mark }, reading, view } = this.scene;
-    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, reading.conditions, hasRecords, signal, view.ignore_case)
+    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, reading, hasRecords, signal, view)
       .catch(() => []); // the answer stays right without them
     if (!signal.aborted) {
       this.hints.textContent = hints.join('\n');
@@ -300,7 +327,8 @@ export class RecordTable {
     const names = ['Time', this.scene.partitions.length > 1 ? 'Partition, offset' : 'Offset', 'Key',
       hasValue && (paths.length ? 'Plain value' : 'Value'), ...paths.map(columnName)];
     redraw(this.head, names.map((name) => name !== false && h('th', { scope: 'col' }, name)));
-    redraw(this.body, this.#rows().map((row) => this.#row(this.#records.get(row))));
+    redraw(this.body, [...this.body.querySelectorAll(':scope > :not(.opened)')]
+      .map((row) => (this.#records.has(row) ? this.#row(this.#records.get(row)) : row)));
   }
 
   #drawOpened() {
@@ -318,7 +346,6 @@ export class RecordTable {
   /** Shows the records that are appended from now on, whatever their timestamps are. */
   #follow(signal) {
     this.#clear();
-    this.lost = 0;
     this.status.textContent = 'Connecting…';
     this.#showHints(undefined, signal);
     this.command = follow(this.topic, this.scene, MAX_LIVE_ROWS, signal, {
@@ -331,7 +358,7 @@ export class RecordTable {
     });
   }
 
-  #arrived({ data: records, uncompared, lost = [] }) {
+  #arrived({ data: records, uncompared, lost }) {
     this.#countUncompared(uncompared);
     this.#learn(records);
     for (const record of records) {
@@ -351,12 +378,12 @@ export class RecordTable {
     this.shown += records.length;
     this.hasAnswer = true;
     this.#drawOpened();
-    this.lost += lost.reduce((sum, gap) => sum + gap.to_offset - gap.from_offset, 0);
+    this.lost += lostOffsets(lost);
     const dropped = this.shown - this.#rows().length;
     const text = [
       this.shown || this.uncompared ? `${count(this.shown, 'new record')}${notCompared(this.uncompared)}, last arrived first.` : 'Waiting for new records…',
       dropped > 0 && `The table has dropped the first ${number(dropped)} of them.`,
-      this.lost > 0 && `Deleted before they were read: ${count(this.lost, 'offset')}.`].filter(Boolean).join(' ');
+      this.lost > 0 && `${deleted(this.lost)}.`].filter(Boolean).join(' ');
     // A screen reader would repeat the same text.
     if (text !== this.status.textContent) {
       this.status.textContent = text;

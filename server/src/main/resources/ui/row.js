@@ -25,16 +25,17 @@ const UNBROKEN_LENGTH = 13;
 export function recordRow(topic, record, showsPartition, search, { paths, hasValue }) {
   const time = iso(record.timestamp);
   const isInColumns = paths.length > 0 && objectText(record, 'value');
-  const aborted = record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.');
+  const mark = record.aborted ? badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.')
+    : record.isHeldBack && badge('held back', 'It is in or behind an open transaction. Readers with read_committed do not see it yet.');
   return h('tr', { class: record.aborted && 'aborted' },
     h('td', { class: 'time' }, h('button', { type: 'button', class: 'opener opens', 'aria-label': 'Whole record', title: time, 'aria-expanded': 'false' }),
       time ? h('time', { datetime: time, title: time }, moment(record.timestamp), offsetNearChange(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
     h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && key(topic, record, search))),
-    hasValue && (isInColumns ? h('td', { class: 'cell' }) : h('td', { class: 'value' }, aborted, value(record, search, beginning),
+    hasValue && (isInColumns ? h('td', { class: 'cell' }) : h('td', { class: 'value' }, mark, value(record, search, beginning),
       headers(record.headers.filter(({ name }) => !paths.includes(`headers.${name}`)), search, beginning))),
     paths.length > 0 && valuesAt(record, paths).map((json, i) =>
-      h('td', { class: 'cell', 'data-label': columnName(paths[i]) }, !i && isInColumns && aborted, json && cell(json, search))));
+      h('td', { class: 'cell', 'data-label': columnName(paths[i]) }, !i && isInColumns && mark, json && cell(json, search))));
 }
 
 /** Returns all of a record, with its link. */

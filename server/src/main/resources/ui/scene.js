@@ -3,9 +3,8 @@
 /** A scene is a view together with what the API says about it now. All parts of a topic's page draw the same scene. */
 
 import { get, topicPath } from './api.js';
-import { dependsOnFields, needsCase, parameters, readSearch } from './conditions.js';
+import { needsCase, parameters, readSearch } from './conditions.js';
 import { iso } from './format.js';
-import { sample } from './sample.js';
 
 /**
  * @import {View} from './view.js'
@@ -40,18 +39,14 @@ let failures = 0;
  *
  * @param {string} topic
  * @param {View} view
- * @param {{mayRead: boolean, partitions: Partition[], signal: AbortSignal}} context `partitions` are the last known ones
+ * @param {{partitions: Partition[], signal: AbortSignal}} context `partitions` are the last known ones
  * @returns {Promise<Scene>}
  */
-export async function readScene(topic, view, { mayRead, partitions, signal }) {
-  const words = view.search ?? '';
-  const [state, sampled] = await Promise.all([
-    get(`${topicPath(topic)}/partitions`, signal).then(
-      ({ data }) => ({ partitions: data, stamp: stampOf(data) }), (error) => ({ partitions, error, stamp: `failure ${++failures}` })),
-    mayRead && dependsOnFields(words) ? sample(topic, {}, signal).catch(() => undefined) : undefined,
-  ]);
+export async function readScene(topic, view, { partitions, signal }) {
+  const state = await get(`${topicPath(topic)}/partitions`, signal).then(
+    ({ data }) => ({ partitions: data, stamp: stampOf(data) }), (error) => ({ partitions, error, stamp: `failure ${++failures}` }));
   /** @type {Reading} */
-  const typed = readSearch(words, sampled?.fields);
+  const typed = readSearch(view.search ?? '');
   typed.refusal ||= view.ignore_case && typed.conditions.some(needsCase) && NEEDS_CASE;
   typed.refusal ||= view.decimal_mark === 'comma' && typed.conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && ONLY_POINT;
   const reading = view.only_text ? { conditions: [], search: view.search } : typed;

@@ -290,7 +290,8 @@ export class Timeline {
   /** Returns the caption, which describes the records of the table, and what their count could not compare. */
   #describe() {
     const { view, selected } = this;
-    const leftOut = (uncompared) => h('span', { class: 'problem' }, notCompared(uncompared));
+    const leftOut = ({ uncompared, isHeldBack } = {}) =>
+      h('span', { class: 'problem' }, notCompared(uncompared), Boolean(isHeldBack) && ' (without what an open transaction holds back)');
     if (view.live) {
       return ['The records that arrive from now on. The bars count only earlier ones.'];
     }
@@ -298,14 +299,14 @@ export class Timeline {
       return [`Partition ${view.partition} from offset ${number(view.offset)} on. The bars count the whole partition.`];
     }
     if (hasOwnCount(view)) {
-      return [[nameOf(view), selected && `: ${counted(selected.bucket, selected.noun)}`, leftOut(selected?.uncompared)], selected?.uncompared];
+      return [[nameOf(view), selected && `: ${counted(selected.bucket, selected.noun)}`, leftOut(selected)], selected?.uncompared];
     }
     if (!this.isCounted) {
       return ['Counting…'];
     }
     // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
     const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
-    return [[this.isExact ? '' : 'At least ', count(certain, this.#noun()), leftOut(this.uncompared), `, ${this.#shownSpan()}.`,
+    return [[this.isExact ? '' : 'At least ', count(certain, this.#noun()), leftOut(this.counted), `, ${this.#shownSpan()}.`,
       !this.uncompared && ' Select a time to see its records.'], this.uncompared];
   }
 
@@ -330,7 +331,7 @@ export class Timeline {
     const countOn = (steps) => between.step(signal).then(() => {
       if (!signal.aborted) {
         const bucket = between.buckets[0] ?? { at_least: 0, at_most: 0 };
-        this.selected = { bucket, noun: isSearch(filter) ? 'matching record' : 'record', uncompared: between.uncompared };
+        this.selected = { bucket, noun: isSearch(filter) ? 'matching record' : 'record', uncompared: between.uncompared, isHeldBack: between.isHeldBack };
         this.#mark();
         if (steps > 1 && !between.isComplete) {
           countOn(steps - 1);

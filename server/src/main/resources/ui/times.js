@@ -48,11 +48,11 @@ function edges(to, edgeAt) {
 
 export const maxBars = (width) => Math.max(24, Math.min(75, Math.floor(width / 11)));
 
-/** Counts the records that the table shows, so also those of open and aborted transactions. */
+/** Unless the query has another level, this also counts the records of open and aborted transactions. */
 const histogram = (topic, query, signal) =>
-  get(withQuery(`${topicPath(topic)}/histogram`, { ...query, isolation_level: 'read_uncommitted' }), signal);
+  get(withQuery(`${topicPath(topic)}/histogram`, { isolation_level: 'read_uncommitted', ...query }), signal);
 
-/** The numbers of records from each time to the next. Each step counts further, and narrows their bounds. */
+/** The numbers of committed records from each time to the next, as an export has them. Each step counts further, and narrows their bounds. */
 export class Count {
   /**
    * @param bars as `divide` returns them. A single bar may lack its first or last time.
@@ -108,8 +108,9 @@ export class Count {
   async #ask(signal) {
     await Promise.all(this.runs.filter((run) => !isCounted(run)).map(async (run) => {
       const times = { from: iso(run.from) || undefined, to: iso(run.to) || undefined, buckets: run.buckets, by: run.by, zone: run.by && ZONE };
-      const send = (more) => histogram(this.topic, { ...times, ...this.query, ...more }, signal);
+      const send = (more) => histogram(this.topic, { ...times, ...this.query, isolation_level: 'read_committed', ...more }, signal);
       run.answer = await patiently(() => send({ page_token: run.answer?.next_page_token }), signal, this.waiting);
+      this.isHeldBack ||= run.answer.held_back?.some((held) => held.may_be_in_range);
       if (this.estimated) {
         run.remainder ??= new Remainder(this.estimated);
         run.remainder.passed(run.answer);

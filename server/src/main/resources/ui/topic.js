@@ -29,7 +29,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
   const mayRead = allowed.includes('READ');
   const open = new AbortController();
   const readConfigs = async () => (allowed.includes('DESCRIBE_CONFIGS') ? loadConfigs(topic) : undefined);
-  let [scene, configs] = await Promise.all([readScene(topic, readAddress().view, { mayRead, partitions: [], signal: open.signal }), readConfigs()]);
+  let [scene, configs] = await Promise.all([readScene(topic, readAddress().view, { partitions: [], signal: open.signal }), readConfigs()]);
   if (scene.error) {
     throw scene.error;
   }
@@ -76,7 +76,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
     const before = view;
     ({ view } = readAddress());
     if (!differOnlyInLook(before, view)) {
-      nextScene = readScene(topic, view, { mayRead, partitions: scene.partitions, signal: open.signal });
+      nextScene = readScene(topic, view, { partitions: scene.partitions, signal: open.signal });
     }
     return draw();
   }

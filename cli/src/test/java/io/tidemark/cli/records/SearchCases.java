@@ -121,10 +121,10 @@ public final class SearchCases {
         odd     | speed!=fast                       | 0 1 2
         odd     | speed!=null                       | 0 2
         odd     | speed=null                        | 1
-        odd     | speed=                            | 1
+        odd     | speed=''                          | 1         | --where=speed=
         games   | team=Manchester United            | 0
         games   | team!=Manchester United and n<3   | 1 2
-        games   | Home Town=Old Trafford            | 0
+        games   | 'Home Town'=Old Trafford          | 0         | --where=Home Town=Old Trafford
         games   | n=0 and Home Town=Old Trafford    | 0
         proto   | note!=7                           | 0 1 2
         proto   | note=null                         | -
@@ -144,19 +144,19 @@ public final class SearchCases {
         rows    | zip=1234                          | 1
         rows    | zip=01234                         | 0
         rows    | sent=true                         | 0 2
-        rows    | Origin State=Texas                | 0 3
-        rows    | 'Origin State'=Texas              | 0 3
-        rows    | Origin State=New York and b=1     | 1
-        rows    | Origin State=Trinidad and Tobago  | 2
+        rows    | 'Origin State'=Texas              | 0 3       | --where=Origin State=Texas
+        rows    | b=2 and Cost ($)>7                | 3
+        rows    | 'Origin State'=New York and b=1   | 1         | --where=Origin State=New York and b=1
+        rows    | 'Origin State'=Trinidad and Tobago | 2         | --where=Origin State=Trinidad and Tobago
         rows    | b=1 and Origin State=Texas        | 0
-        rows    | Origin State=New Mexico           | -
-        rows    | Cost ($)>=7                       | 2 3
+        rows    | 'Origin State'=New Mexico         | -         | --where=Origin State=New Mexico
+        rows    | 'Cost ($)'>=7                     | 2 3       | --where=Cost ($)>=7
         rows    | at>2026-05-20 and at<2026-05-21   | 0 1 ~ To begin after that day, write at>=2026-05-21
         rows    | at>=2026-05-20 12:00+02:00        | 1 2
         rows    | at=2026-05-20T08:15:00.000Z       | 0
         rows    | 'order paid'                      | 0         | --grep=order paid
         rows    | Zürich                            | 1         | --grep=Zürich
-        rows    | Origin Stat=Texas                 | Did you mean Origin State?
+        rows    | 'Origin Stat'=Texas               | Did you mean Origin State? | --where=Origin Stat=Texas
         rows    | at>5                              | The field at is a text, such as 'soon'
         rows    | price>1000                        | -
         proto   | cents>100                         | 0
@@ -186,7 +186,7 @@ public final class SearchCases {
         paid    | sent!=2022-06                     | 0 1 2 3 4 ~ Write sent<2022-06 or sent>=2022-07
         paid    | sent<=2022-06-15                  | 0 1
         paid    | sent<2023                         | 0 1 2
-        paid    | city=Oslo and in or out=out       | 3         | --where=city=Oslo and 'in or out'=out
+        paid    | city=Oslo and 'in or out'=out     | 3
         cases   | borough=Croydon                   | 0 ~ borough=Croydon does not find 'CROYDON'
         cases   | borough=croydon                   | borough=croydon does not find 'CROYDON'
         cases   | borough=Croydon and n!=5          | 0 ~ Name each spelling

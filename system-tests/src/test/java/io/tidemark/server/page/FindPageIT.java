@@ -135,22 +135,55 @@ class FindPageIT extends PageWithLogins {
     private String reasonFor(SearchCases.Case search) {
         return browser.run("""
             (async (topic, typed, hasRecords) => {
-              const [{ hintsFor }, { readSearch }, { sample }] =
-                await Promise.all(['hints', 'conditions', 'sample'].map((name) => import(`/ui/${name}.js`)));
-              return (await hintsFor(topic, {}, readSearch(typed, (await sample(topic, {})).fields).conditions, hasRecords)).join();
+              const [{ hintsFor }, { readSearch }] = await Promise.all(['hints', 'conditions'].map((name) => import(`/ui/${name}.js`)));
+              return (await hintsFor(topic, {}, readSearch(typed), hasRecords, undefined, { search: typed })).join();
             })(%s, %s, %s)""".formatted(
                                 TextNode.valueOf(search.topic()), TextNode.valueOf(search.typed()), !search.isEmpty()))
                 .asText();
     }
 
     @Test
+    void addressMeansTheSameSearchAfterOtherRecords() {
+        String topic = newTopic("jobs", 1);
+        write(topic, 0, 0, text("k"), "{'level':'error','message':'timeout'}");
+        write(topic, 0, 1, text("k"), "{'level':'error','message':'full'}");
+        open(ADMIN, "topics/" + topic + "?search=timeout+level%3Derror");
+        seesOffsets("0");
+        String heartbeats = IntStream.range(0, 100)
+                .mapToObj(i -> "{'id':'%d','value':{'type':'JSON','data':{'kind':'heartbeat'}}}".formatted(i))
+                .collect(Collectors.joining(",", "{'entries':[", "]}"));
+        admin.send("POST", "topics/" + topic + "/records:batch", heartbeats);
+
+        browser.reload();
+
+        assertThat(user.texts(".conditions span > code")).containsExactly("level=error", "timeout");
+        seesOffsets("0");
+    }
+
+    @Test
     @Nightly
-    void searchInTheAddressIsReadWithTheNamesOfTheFields() throws IOException {
+    void nameWithASpaceGetsItsQuotesWithAClick() throws IOException {
         open(ADMIN, "topics/rows?search=Origin+State%3DNew+York");
+        user.sees(HINTS, "Put its name in double quotes: \"Origin State\"");
+        user.looksAt("name-with-space");
+
+        user.click("Search for \"Origin State\"=New York");
 
         seesOffsets("1");
-        assertThat(user.texts(".conditions span > code")).containsExactly("Origin State=New York");
-        user.looksAt("name-with-space");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        rows | Cost ($)>=7 | Put its name in double quotes: "Cost ($)"
+        odd  | speed=      | Write speed="" for the empty value
+        shop | city>Oslo   | compare only with a number or a time
+        """)
+    @Nightly
+    void textThatNamesAFieldGetsAHint(String topic, String typed, String hint) {
+        open(ADMIN, "topics/" + topic + "?search=" + encode(typed));
+
+        assertThat(user.texts(".records .offset")).isEmpty();
+        user.sees(HINTS, hint);
     }
 
     @ParameterizedTest
@@ -431,7 +464,7 @@ class FindPageIT extends PageWithLogins {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"amount>99,50|amount", "sent >= 01.01.2022|sent", "city=Oslo and amount>£1|amount"})
+            value = {"amount>99,50|amount", "sent >= 01.01.2022|sent", "city=Oslo and amount>£1|amount", "old>1,5|old"})
     @Nightly
     void boundInAnotherFormIsRefused(String search, String field) throws IOException {
         open(ADMIN, "topics/paid");

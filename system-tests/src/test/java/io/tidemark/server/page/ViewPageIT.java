@@ -3,6 +3,7 @@ package io.tidemark.server.page;
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Nightly;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.store.ConditionWaiter;
@@ -302,6 +303,96 @@ class ViewPageIT extends PageWithLogins {
 
     @Test
     @Nightly
+    void warningAboutAnAddressGoesWithThatAddress() {
+        open(ADMIN, "topics/" + topic + "?from=yesterday");
+        user.sees("#notice", "no valid value for from");
+
+        browser.run("location.hash += '?partition=9'");
+
+        user.sees(STATUS, "The topic has no partition 9");
+        assertThat(browser.text("#notice")).isEmpty();
+    }
+
+    @Test
+    @Nightly
+    void plusInATypedLinkBeginsTheZone() {
+        open(ADMIN, "topics/" + topic + "?from=2026-05-20T01:00+01:00&to=2026-05-20T03:00:00.000+0200");
+
+        assertThat(address()).endsWith(FIRST_HOUR);
+    }
+
+    /** A table from an offset has read its second page already. */
+    @ParameterizedTest
+    @CsvSource({"order=time, 100, 150", "offset=0, 200, 50", "order=newest, 150, 250"})
+    void showMoreNamesTheOffsetsThatWereDeletedMeanwhile(String query, int row, int deleted) {
+        writeMinutes(0, 600);
+        writeMinutes(600, 1200);
+        open(ADMIN, "topics/" + topic + "?partition=0&" + query);
+        user.sees(STATUS, "100 records so far");
+        deleteBefore(250);
+
+        while (user.buttons().contains("Show more")) {
+            String before = browser.text(STATUS);
+            user.click("Show more");
+            ConditionWaiter.until(() -> browser.text(STATUS), now -> !now.equals(before) && !now.endsWith("…"));
+        }
+
+        String gap = "Deleted before they were read: " + deleted + " offsets";
+        assertThat(browser.text(STATUS))
+                .startsWith((400 - deleted) + " records")
+                .endsWith(gap);
+        assertThat(user.texts(".records tbody tr").get(row)).startsWith(gap);
+    }
+
+    @Test
+    void offsetThatIsGoneIsNamedAndItsExportIsIncomplete() throws IOException {
+        writeMinutes(0, 60);
+        deleteBefore(17);
+
+        open(ADMIN, "topics/" + topic + "?partition=0&offset=5");
+
+        assertThat(browser.text(STATUS)).startsWith("3 records").endsWith("Deleted before they were read: 12 offsets");
+        assertThat(user.texts(".records tbody tr").get(0)).endsWith("12 offsets of partition 0, from 5 to 16.");
+        user.looksAt("gap");
+        assertThat(exported(topic + "-incomplete")).containsExactly("0, 17", "0, 18", "0, 19");
+        user.sees(".export", "Deleted before they were read: 12 offsets");
+    }
+
+    @Test
+    void countsAgreeWithTheExportAndNameWhatIsNotCommitted() throws IOException {
+        writeMinutes(0, 10);
+        JsonNode producer = admin.json("POST", "producers", "{'transactional_id':'" + topic + "'}");
+        String ids = "'producer_id':%s,'producer_epoch':%s"
+                .formatted(producer.path("producer_id"), producer.path("producer_epoch"));
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{" + ids + ",'transactional_id':'" + topic + "','base_sequence':0,'partition_id':0}");
+        writeMinutes(10, 15);
+
+        open(ADMIN, "topics/" + topic);
+
+        assertThat(browser.text(STATUS)).startsWith("14 records (and 2 that an open transaction holds back)");
+        user.sees(CAPTION, "14 records (without what an open transaction holds back)");
+        assertThat(user.texts(".records .badge")).containsExactly("held back", "held back");
+        user.looksAt("held-back");
+        assertThat(exported(topic + "-incomplete")).hasSize(14);
+
+        admin.send("POST", "transactions/" + topic + ":end", "{" + ids + ",'committed':false}");
+        ConditionWaiter.until(
+                () -> admin.json("GET", "topics/" + topic + "/partitions/0", "")
+                        .path("last_stable_offset")
+                        .intValue(),
+                offset -> offset == 7);
+        browser.reload();
+
+        assertThat(browser.text(STATUS)).startsWith("15 records (and 1 aborted)");
+        user.sees(CAPTION, "15 records, ");
+        assertThat(exported()).hasSize(15);
+    }
+
+    @Test
+    @Nightly
     void filterOfAListIsThereAfterBack() {
         newTopic("other", 1);
         open(ADMIN, "");
@@ -325,6 +416,13 @@ class ViewPageIT extends PageWithLogins {
                 .isBetween(200, 207);
     }
 
+    private void deleteBefore(int offset) {
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records:delete",
+                "{'partitions':[{'partition_id':0,'before_offset':" + offset + "}]}");
+    }
+
     /** Waits until the time line and the table both have this count. */
     private void agreeOn(String records) {
         for (String part : List.of(CAPTION, STATUS)) {
@@ -334,10 +432,14 @@ class ViewPageIT extends PageWithLogins {
 
     /** Returns the partition and the offset of each exported record, as the table shows them. */
     private List<String> exported() throws IOException {
+        return exported(topic);
+    }
+
+    private List<String> exported(String name) throws IOException {
         browser.saveDownloadsIn(downloads);
         user.click("Export JSON Lines");
         Path file = ConditionWaiter.until(
-                () -> downloads.resolve(topic + ".jsonl"),
+                () -> downloads.resolve(name + ".jsonl"),
                 saved -> saved.toFile().length() > 0);
         return Files.readAllLines(file).stream()
                 .map(StrictJsonMapper::read)

@@ -429,7 +429,9 @@ class WebPageIT {
                 "{..." + producer + ", transactional_id: 'undo', base_sequence: 0, partition_id: 0,"
                         + " timestamp: '2026-05-04T12:00:00Z', value: {type: 'STRING', data: 'coffee'}}");
         open("/#/topics/undone");
-        assertThat(browser.text(".records tbody")).contains("coffee").doesNotContain("aborted");
+        assertThat(browser.text(".records tbody"))
+                .contains("coffee", "held back")
+                .doesNotContain("aborted");
         export("jsonl", downloads);
         assertThat(browser.text(".export")).contains("holds back 1 offset of partition 0", "may yet be aborted");
         assertThat(downloaded(downloads, "undone-incomplete.jsonl"))
