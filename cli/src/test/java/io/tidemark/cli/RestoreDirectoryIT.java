@@ -1,5 +1,9 @@
 package io.tidemark.cli;
 
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.LocalServer;
@@ -149,6 +153,29 @@ class RestoreDirectoryIT {
             run(server, "load", "lines", file.toString());
             run(server, "load", "lines", file.toString());
             assertThat(run(server, "read", "lines", "--format=value")).isEqualTo(Files.readString(file));
+        }
+    }
+
+    @Test
+    void openTransactionOfTheBackupCommitsNeitherRecordsNorOffsets() throws Exception {
+        try (LocalServer server = start(backup());
+                KafkaConsumer<String, String> consumer = consumer(server)) {
+            KafkaProducer<String, String> producer = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", server.kafkaAddress(), "transactional.id", "t"), new StringSerializer(), new StringSerializer());
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("orders", "open")).get();
+            producer.sendOffsetsToTransaction(Map.of(ORDERS, new OffsetAndMetadata(2)), consumer.groupMetadata());
+            producer.close(Duration.ZERO);
+        }
+
+        assertThat(restore(data(), backup()).err()).isEmpty();
+
+        try (LocalServer server = start(data());
+                KafkaConsumer<String, String> consumer = consumer(server)) {
+            write(server, "f");
+            assertThat(run(server, "read", "orders", "--format=value")).isEqualTo("a\nb\nf\n");
+            assertThat(consumer.committed(Set.of(ORDERS)).get(ORDERS).offset()).isEqualTo(1);
         }
     }
 
