@@ -829,6 +829,35 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/copies:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    get:
+      operationId: listCopies
+      tags: [admin]
+      summary: List where Tidemark can have copies of a topic's records
+      responses:
+        "200":
+          description: the places
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [has_table, dead_letter_topics, hidden_dead_letter_topics]
+                properties:
+                  has_table: {type: boolean}
+                  dead_letter_topics:
+                    description: All topics named `dlq.*` or `TOPIC.*.dead`. The headers of a letter name its topic.
+                    type: array
+                    items: {type: string}
+                  hidden_dead_letter_topics: {type: integer, minimum: 0, description: "how many more the caller may not see"}
+                additionalProperties: false
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/keys:erase:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -836,11 +865,14 @@ paths:
     post:
       operationId: eraseKey
       tags: [admin]
-      summary: Erase the history of one key in one partition
+      summary: Erase the history of one key in one partition, or in the table
       description: |
         Appends a tombstone, and stores an order for it. Maintenance then removes each earlier record of this partition
         that has exactly this key, and `delete.retention.ms` later the tombstone. All other records stay. This cannot be undone.
         After a failure, send the request again. A partition can have 2,000 unfinished erasures.
+
+        With `table`, the next runs remove the key's rows up to the present end of each partition. So send that request last.
+        If the table's last run has failed, or has found something that keeps rows, the request is stored and the answer is POLICY_VIOLATION.
       requestBody:
         required: true
         content:
@@ -5687,26 +5719,33 @@ components:
       additionalProperties: false
     Erasure:
       type: object
-      required: [partition_id, key]
+      required: [key]
       properties:
         partition_id:
           $ref: "#/components/schemas/PartitionId"
+        table: {type: boolean, description: "true in place of `partition_id`, for the rows of the Iceberg table"}
         key:
           description: The stored bytes, as in a write. Give a key that has a schema with the type BINARY.
           allOf:
             - $ref: "#/components/schemas/Payload"
       additionalProperties: false
     ErasureAnswer:
-      type: object
-      required: [partition_id, offset]
-      properties:
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        offset:
-          description: the offset of the tombstone
-          allOf:
-            - $ref: "#/components/schemas/Offset"
-      additionalProperties: false
+      oneOf:
+        - type: object
+          required: [partition_id, offset]
+          properties:
+            partition_id:
+              $ref: "#/components/schemas/PartitionId"
+            offset:
+              description: the offset of the tombstone
+              allOf:
+                - $ref: "#/components/schemas/Offset"
+          additionalProperties: false
+        - type: object
+          required: [has_table]
+          properties:
+            has_table: {type: boolean}
+          additionalProperties: false
     Deletion:
       type: object
       required: [partitions]

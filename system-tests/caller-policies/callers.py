@@ -83,7 +83,7 @@ def tearDownModule() -> None:
     """Fails if the table of the module has a route that no case has needed."""
 
     def routes(resources: list[str] | set[str]) -> set[str]:
-        return {re.sub(r"/(topics|queues)/(?!tidemark-loads)(dlq\.)?[\w-]+", r"/\1/NAME", each) for each in resources}
+        return {re.sub(r"/(topics|queues)/(?!tidemark-loads|dlq\.\*)(dlq\.)?[\w-]+", r"/\1/NAME", each) for each in resources}
 
     if len(GATEWAYS) == len(POLICIES):
         allowed = routes([resource for gateway in GATEWAYS.values() for resource in gateway.resources])
@@ -267,7 +267,7 @@ class Work(Job):
 
 
 class Erase(Job):
-    def test_history_is_erased_and_the_topics_of_dead_letters_are_named(self) -> None:
+    def test_history_and_dead_letters_are_erased(self) -> None:
         create("accounts", partitions=2)
         as_admin("PUT", "/topics/accounts/queues/auditors", {"start": "latest"})
         # The subscription is paused before it has a record, so it never calls this function.
@@ -275,13 +275,15 @@ class Erase(Job):
         as_admin("POST", "/topics/accounts/subscriptions/billing:pause")
         for n in range(12):
             append("accounts", n, "a-17", n % 2)
+        for topic, header in ("dlq.auditors", "__dlq.errors.topic"), ("accounts.billing.dead", "tidemark-topic"):
+            run(f"write {topic} 7 --key a-17 --header {header}=accounts", SERVER).check_returncode()
         self.gateway.has_tiny_pages = True
 
-        first = self.command("erase accounts --key a-17 --history --yes")
-        second = self.command("erase accounts --key a-17 --history --yes")
+        first = self.command("erase accounts --key a-17 --yes")
+        second = self.command("erase accounts --key a-17 --yes")
 
         self.assertIn("Wrote a tombstone to each of these partitions: [0, 1]", first)
-        self.assertEqual(re.findall(r"The topic (\S+) stays", first), ["accounts.billing.dead", "dlq.auditors"])
+        self.assertEqual(re.findall(r"dead letters from (\S+) too", first), ["accounts.billing.dead", "dlq.auditors"])
         self.assertIn("have their tombstone already", second)
 
     def test_key_of_a_compacted_topic_gets_its_tombstone(self) -> None:

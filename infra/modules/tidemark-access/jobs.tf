@@ -41,16 +41,14 @@ locals {
 
   erase = concat(local.read, [
     "POST/${local.topic}/keys:erase",
-    # The tombstone of a compacted topic is an ordinary record.
-    "POST/${local.topic}/records",
-    # The command names the copies that stay: the table, and the dead letters of queues and subscriptions.
-    "GET/${local.topic}/table",
-    "GET/${local.cluster}/queues",
-    "GET/${local.topic}/queues/*",
+    "GET/${local.topic}/copies",
+    # The command warns of a subscription whose filters can leave the tombstone out.
     "GET/${local.topic}/subscriptions",
-    # This star stands for the name of a subscription. No path that ends with ".dead" returns a record.
-    "GET/${local.topic}.*.dead",
-  ])
+    ], flatten([
+      # These stars stand for the name of a group or a subscription, which can be deleted by now.
+      for letters in ["${local.cluster}/topics/dlq.*", "${local.topic}.*.dead"] :
+      ["POST/${letters}/records:read", "GET/${letters}/partitions/*", "POST/${letters}/keys:erase"]
+  ]))
 
   load = concat(local.write, local.read, [
     # The notes of all loads.

@@ -70,7 +70,7 @@ variable "work" {
 }
 
 variable "erase" {
-  description = "Topics from which the caller may erase keys with tidemark erase. The caller can also read them, and write to them."
+  description = "Topics from which the caller may erase keys with tidemark erase. The caller can also read them, and read and erase their dead letters and those of all queues."
   type        = list(string)
   default     = []
   nullable    = false

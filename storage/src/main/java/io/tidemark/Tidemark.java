@@ -16,6 +16,7 @@ import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.keyindex.KeyIndexStatusReader;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsService;
+import io.tidemark.log.ErasedKeys;
 import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
@@ -212,7 +213,8 @@ public final class Tidemark {
         this.quotas = new QuotaStore(items, environment);
         this.registryStore = new RegistryStore(items, environment);
         this.groups = new GroupStore(items, environment);
-        DeadLetterTopics deadLetters = new DeadLetterTopics(topics, this::produce);
+        ErasedKeys erased = new ErasedKeys(items, partitions, fetch);
+        DeadLetterTopics deadLetters = new DeadLetterTopics(topics, this::produce, erased, erasures);
         this.queues = new QueueService(
                 items,
                 new QueueService.LogAccess(
@@ -233,12 +235,12 @@ public final class Tidemark {
                         partitionReader,
                         fetch,
                         listOffsets,
-                        this::produce,
+                        deadLetters,
                         () -> decoders.get()),
                 deliveryPools,
                 patterns -> filters.compile(patterns),
                 environment);
-        this.tables = new TableRegistry(items, topics, environment.clock());
+        this.tables = new TableRegistry(items, topics, erased, environment.clock());
         this.tableAdmin = new TableAdmin(tables, topics, readableRanges, environment.executor());
         this.maintenance =
                 new MaintenanceRunner(objects, directHeads.observedItems(), environment, settings.maintenance());

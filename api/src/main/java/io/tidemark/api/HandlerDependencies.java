@@ -11,6 +11,7 @@ import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -116,6 +118,17 @@ public record HandlerDependencies(
      */
     Topic topic(ApiRequest request) {
         return HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
+    }
+
+    /** Returns where each partition of a topic begins and ends. */
+    List<PartitionOffsetsAndSize> offsetsOf(Topic topic) {
+        return tidemark
+                .status(IntStream.range(0, topic.partitionCount())
+                        .mapToObj(partition -> new TopicPartition(topic.name(), partition))
+                        .toList())
+                .stream()
+                .map(HttpErrorConverter::valueOf)
+                .toList();
     }
 
     /** Returns the pools that limit the memory of the log and of the routes. */

@@ -6,12 +6,19 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.TableJson;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.table.TableAdmin;
 import io.tidemark.table.TableStatus;
+import io.tidemark.topic.StoredTable;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -55,6 +62,24 @@ final class TableRoutes {
             throw noTable(request);
         }
         return ApiReply.noContent();
+    }
+
+    /** Stores the request also if the rows stay for now, so that they go once the user has removed the cause. */
+    ApiReply erase(ApiRequest request, Bytes key) {
+        Topic topic = service.topic(request);
+        List<Long> ends = service.offsetsOf(topic).stream()
+                .map(each -> each.offsets().highWatermark())
+                .toList();
+        Optional<StoredTable> table = tables.erase(topic, key, ends);
+        table.map(StoredTable::progress)
+                .flatMap(last -> last.obstacle().or(last::error))
+                .ifPresent(reason -> {
+                    throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
+                            KafkaError.POLICY_VIOLATION,
+                            "The table keeps the rows of the key until the cause is removed, which its last run has found: "
+                                    + reason)));
+                });
+        return ApiReply.json(200, StrictJsonMapper.object().put("has_table", table.isPresent()));
     }
 
     /** If the topic does not exist either, throws that error. */

@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.admin.TopicListPage;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -53,6 +56,7 @@ final class TopicRoutes {
                 Map.entry("listPartitions", this::listPartitions),
                 Map.entry("getPartition", this::getPartition),
                 Map.entry("deleteRecords", this::deleteRecords),
+                Map.entry("listCopies", this::listCopies),
                 Map.entry("eraseKey", this::eraseKey));
     }
 
@@ -185,21 +189,43 @@ final class TopicRoutes {
         return ApiReply.json(200, resources.partition(topic, partition, status, keyIndexes, erasures));
     }
 
+    /** The names also cover the dead letters of deleted queues and subscriptions. */
+    private ApiReply listCopies(ApiRequest request) {
+        TopicName topic = service.topic(request).name();
+        Predicate<String> hasLetters = Pattern.compile("dlq\\..*|" + Pattern.quote(topic.value()) + "\\..+\\.dead")
+                .asMatchPredicate();
+        List<String> letters = service.tidemark().topics().all().stream()
+                .map(each -> each.name().value())
+                .filter(hasLetters)
+                .toList();
+        ObjectNode json = StrictJsonMapper.object()
+                .put(
+                        "has_table",
+                        service.tidemark().tableAdmin().withRows(topic).isPresent());
+        ArrayNode visible = json.putArray("dead_letter_topics");
+        letters.stream().filter(request.permissions()::maySeeTopic).forEach(visible::add);
+        return ApiReply.json(200, json.put("hidden_dead_letter_topics", letters.size() - visible.size()));
+    }
+
     /** The log of changes gets the offset, and never the key. */
     private ApiReply eraseKey(ApiRequest request) {
         ErasureJson body = ErasureJson.read(request.text());
-        Change change = Change.of("partition", body.partition());
+        if (body.partition().isEmpty()) {
+            request.describeChange(Change.of("table", true));
+            return new TableRoutes(service).erase(request, body.key());
+        }
+        int partition = body.partition().get();
+        Change change = Change.of("partition", partition);
         request.describeChange(change);
         long offset = HttpErrorConverter.valueOf(service.tidemark()
                 .erasures()
                 .erase(
-                        new TopicPartition(request.topic(), body.partition()),
+                        new TopicPartition(request.topic(), partition),
                         body.key(),
                         request.invocation().deadline()));
         request.describeChange(change.with("offset", offset));
         return ApiReply.json(
-                200,
-                StrictJsonMapper.object().put("partition_id", body.partition()).put("offset", offset));
+                200, StrictJsonMapper.object().put("partition_id", partition).put("offset", offset));
     }
 
     private ApiReply deleteRecords(ApiRequest request) {

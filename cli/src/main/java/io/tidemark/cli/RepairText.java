@@ -29,7 +29,7 @@ final class RepairText {
             plan.lostObjects().forEach(key -> lines.add(INDENT + "missing or damaged: object " + key));
             if (!plan.failedErasures().isEmpty()) {
                 lines.add(INDENT + "Warning: erasures fail, because their tombstones at the offsets "
-                        + plan.failedErasures() + " are lost. Run `tidemark erase --history` again for their keys.");
+                        + plan.failedErasures() + " are lost. Run `tidemark erase` again for their keys.");
             }
             if (!plan.losses().isEmpty() && plan.topic().config().isCompacted()) {
                 lines.add(INDENT + "Warning: the topic is compacted. Keys can be missing, have older values, or return"

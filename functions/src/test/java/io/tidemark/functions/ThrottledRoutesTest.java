@@ -104,6 +104,7 @@ final class ThrottledRoutesTest {
             POST topics/t/table:repair
             DELETE topics/t/table
             POST topics/t/records:delete {'partitions':[{'partition_id':0,'before_offset':1}]}
+            GET topics/t/copies
             POST topics/t/keys:erase {'partition_id':0,'key':{'type':'STRING','data':'gone'}}
             PUT /config {'compatibility':'FULL'}
             PUT /config/s {'compatibility':'NONE'}

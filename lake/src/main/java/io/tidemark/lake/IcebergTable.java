@@ -155,7 +155,8 @@ final class IcebergTable {
                 Optional.empty(),
                 derived,
                 new RefusedColumns(ColumnRepair.refusedIn(metadata().schema()), Optional.empty()),
-                0);
+                0,
+                Optional.empty());
     }
 
     /** Counts the rows that have a {@code kafka_error}, from the statistics of the data files. */
@@ -300,15 +301,15 @@ final class IcebergTable {
         });
     }
 
-    /** Removes files with expired rows and adds the rest of their rows, unless one has changed since the snapshot. */
-    void expire(long snapshotId, List<DataFile> removed, Optional<DataFile> rest) {
+    /** Removes files with expired or erased rows and adds the rest of their rows, unless one has changed since the snapshot. */
+    void expire(long snapshotId, List<DataFile> removed, List<DataFile> rest) {
         commit((staged, obsolete) -> {
             OverwriteFiles overwrite = staged.newOverwrite()
                     .validateFromSnapshot(snapshotId)
                     .validateNoConflictingDeletes()
                     .deleteWith(obsolete);
             removed.forEach(overwrite::deleteFile);
-            rest.ifPresent(overwrite::addFile);
+            rest.forEach(overwrite::addFile);
             commitAtSamePosition(staged, overwrite);
             // A manifest still lists a removed file with its lowest and highest values, which may be personal data.
             commitAtSamePosition(

@@ -57,7 +57,7 @@ record RowExpiry(Duration retention) {
             }
         }
         if (!expired.isEmpty()) {
-            table.expire(metadata.currentSnapshot().snapshotId(), expired, Optional.empty());
+            table.expire(metadata.currentSnapshot().snapshotId(), expired, List.of());
         }
         if (!overdue.isEmpty()) {
             rewrite(table, overdue.get(0), now);
@@ -69,16 +69,13 @@ record RowExpiry(Duration retention) {
     private void rewrite(IcebergTable table, DataFile file, Instant now) {
         TableMetadata metadata = table.metadata();
         Schema schema = metadata.schema();
-        if (FileTimes.columnId(schema).isEmpty()) {
-            throw TableSchema.changed(FileTimes.COLUMN);
-        }
+        int position = TableSchema.positionOf(FileTimes.COLUMN, schema);
         if (!FileRewriter.canRewrite(table, metadata) || !FileRewriter.canRead(file)) {
             throw new TableException(
                     "Cannot remove the expired rows of " + file.location() + ", because another program has added"
                             + " delete files, partitions or another format. Delete these rows with that program,"
                             + " and let it rewrite the files.");
         }
-        int position = schema.columns().indexOf(schema.findField(FileTimes.COLUMN));
         long undatedMs = FileTimes.of(file, schema, now).undatedMs().orElse(now.toEpochMilli());
         long cutoffMs = cutoffMs(now);
         Predicate<StructLike> stays = row -> {
@@ -88,6 +85,7 @@ record RowExpiry(Duration retention) {
         table.expire(
                 metadata.currentSnapshot().snapshotId(),
                 List.of(file),
-                FileRewriter.write(table, schema, List.of(file), now, stays, () -> true));
+                FileRewriter.write(table, schema, List.of(file), now, stays, () -> true).stream()
+                        .toList());
     }
 }

@@ -80,7 +80,7 @@ final class SnapshotPositions {
     }
 
     /** Returns the snapshot and those before it, the newest first. */
-    private static List<Snapshot> ancestors(TableMetadata metadata, Snapshot snapshot) {
+    static List<Snapshot> ancestors(TableMetadata metadata, Snapshot snapshot) {
         List<Snapshot> ancestors = new ArrayList<>();
         SnapshotUtil.ancestorsOf(snapshot.snapshotId(), metadata::snapshot).forEach(ancestors::add);
         return ancestors;

@@ -84,6 +84,7 @@ final class TableOpener {
             // A creation that stopped before its commit has left at most such a file, which names no rows.
             Topic topic = source.orElseThrow(() -> new TableException(
                     "The table's files in " + location + " are gone. Restore them, or drop the table."));
+            log.tables().requestUnfinishedErasures(topic);
             table.create(topic, location, LogCopier.offsetsOf(log, topic));
             reported.ifPresent(file -> LOG.atWarn()
                     .addKeyValue("table", stored.name())

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The work of one run on one table: expiry, copying, a repair, merging and the sweep. A step that fails does not stop
- * the others.
+ * The work of one run on one table: expiry, copying, removals, a repair, merging and the sweep. A step that fails
+ * does not stop the others.
  *
  * <p>A table rests if it is paused, or if its topic is deleted. Then nothing is copied or merged.
  */
@@ -25,6 +25,7 @@ final class TableRun {
     private static final Logger LOG = LoggerFactory.getLogger(TableRun.class);
 
     private final RunContext run;
+    private final boolean hasTopic;
     private final Optional<Topic> source;
     private final Optional<TableCopy> copy;
     private final Optional<RowExpiry> expiry;
@@ -38,6 +39,7 @@ final class TableRun {
     private Optional<Instant> repairRequest;
 
     private long rowsWithError;
+    private Optional<String> obstacle;
 
     private String published = "";
 
@@ -45,6 +47,7 @@ final class TableRun {
     private enum Step {
         OPEN,
         COPY,
+        REMOVE,
         EXPIRE,
         REPAIR,
         PUBLISH,
@@ -57,11 +60,13 @@ final class TableRun {
     TableRun(RunContext run, StoredTable stored, Optional<Topic> topic) {
         this.run = run;
         this.stored = stored;
+        this.hasTopic = topic.isPresent();
         this.source = topic.filter(found -> found.config().isTableEnabled());
         this.copy = source.map(found -> new TableCopy(run, found));
         this.expiry = topic.flatMap(found -> found.config().tableRetention()).map(RowExpiry::new);
         this.repairRequest = stored.progress().refusedColumns().repairRequestedAt();
         this.rowsWithError = stored.progress().rowsWithError();
+        this.obstacle = stored.progress().obstacle();
         this.start = run.clock().instant();
     }
 
@@ -82,7 +87,8 @@ final class TableRun {
     private boolean hasDuties() {
         return copy.isPresent()
                 || expiry.isPresent()
-                || stored.progress().refusedColumns().repairRequestedAt().isPresent();
+                || stored.progress().refusedColumns().repairRequestedAt().isPresent()
+                || !run.log().tables().removals(stored).isEmpty();
     }
 
     private boolean work(IcebergTable table) {
@@ -91,10 +97,15 @@ final class TableRun {
                 expiry.isPresent() && attempt(Step.EXPIRE, () -> expiry.get().runOnce(table, start));
         boolean hasRecords =
                 copy.isPresent() && attempt(Step.COPY, () -> copy.get().copyOnce(table));
+        boolean hasRemovals = attempt(Step.REMOVE, new RowRemover(run, stored, hasTopic, table)::runOnce);
         boolean hasRepair = repairRequest.isPresent() && attempt(Step.REPAIR, () -> repair(table));
         publish(table);
         // The file of a merge would need a copy of its own.
-        boolean hasMerges = copy.isPresent() && !hasRecords && !hasRepair && attempt(Step.MERGE, () -> merge(table));
+        boolean hasMerges = copy.isPresent()
+                && !hasRecords
+                && !hasRemovals
+                && !hasRepair
+                && attempt(Step.MERGE, () -> merge(table));
         boolean sweeps = isSweepDue();
         boolean hasOrphans = sweeps && attempt(Step.SWEEP, () -> !sweep(table));
         publish(table);
@@ -103,11 +114,12 @@ final class TableRun {
         if (sweeps || !progress.metadataLocation().equals(stored.progress().metadataLocation())) {
             attempt(Step.COUNT, () -> {
                 rowsWithError = table.rowsWithError();
+                obstacle = RowRemover.obstacleIn(table);
                 return false;
             });
         }
         report(progress);
-        return hasOverdue || hasRecords || hasRepair || hasMerges || hasOrphans;
+        return hasOverdue || hasRecords || hasRemovals || hasRepair || hasMerges || hasOrphans;
     }
 
     /** Reports the lower offsets at once, so that retention waits for them. */
@@ -188,11 +200,8 @@ final class TableRun {
     }
 
     private void report(TableProgress reached) {
-        TableProgress progress = errors.values().stream()
-                .findFirst()
-                .map(reached::withError)
-                .orElse(reached)
-                .with(repairRequest, rowsWithError);
+        TableProgress progress = reached.with(
+                errors.values().stream().findFirst().or(reached::error), repairRequest, rowsWithError, obstacle);
         run.log().tables().report(stored, progress);
         stored = new StoredTable(stored.topic(), stored.topicId(), stored.createdAt(), stored.dropping(), progress);
     }

@@ -132,6 +132,13 @@ final class TableSchema {
         return new Schema(fields);
     }
 
+    static int positionOf(String column, Schema table) {
+        if (table.asStruct().field(column) == null) {
+            throw changed(column);
+        }
+        return table.columns().indexOf(table.findField(column));
+    }
+
     static TableException changed(String column) {
         return new TableException("Another program has changed the column " + column + ". Undo the change, or drop the"
                 + " table to copy the topic again.");

@@ -1,10 +1,10 @@
 package io.tidemark.compaction;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.record.Sha256;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Hash table that stores the newest offset of each record key in limited memory. Each slot has 24 bytes, and at least
@@ -40,11 +40,7 @@ final class KeyOffsetTable {
         this.slots = (int) Math.max(2, Math.min(wanted, maxSizeBytes / SLOT_SIZE_BYTES));
         this.capacity = (int) ((long) slots * USED_TENTHS / 10);
         this.table = new long[slots * LONGS_PER_SLOT];
-        try {
-            this.digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        this.digest = Sha256.newDigest();
     }
 
     /**

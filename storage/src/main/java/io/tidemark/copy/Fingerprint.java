@@ -1,11 +1,11 @@
 package io.tidemark.copy;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.record.Sha256;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.store.ItemValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,18 +16,14 @@ final class Fingerprint {
     private final AtomicLong count = new AtomicLong();
 
     void add(List<ItemWithKey> entries) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (ItemWithKey entry : entries) {
-                add(digest, ItemValue.of(entry.key().partitionKey()));
-                add(digest, ItemValue.of(entry.key().sortKey()));
-                add(digest, new ItemValue.Dictionary(entry.item().attributes()));
-                sum.addAndGet(ByteBuffer.wrap(digest.digest()).getLong());
-            }
-            count.addAndGet(entries.size());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each Java runtime has SHA-256", e);
+        MessageDigest digest = Sha256.newDigest();
+        for (ItemWithKey entry : entries) {
+            add(digest, ItemValue.of(entry.key().partitionKey()));
+            add(digest, ItemValue.of(entry.key().sortKey()));
+            add(digest, new ItemValue.Dictionary(entry.item().attributes()));
+            sum.addAndGet(ByteBuffer.wrap(digest.digest()).getLong());
         }
+        count.addAndGet(entries.size());
     }
 
     private static void add(MessageDigest digest, ItemValue value) {

@@ -2,7 +2,10 @@ package io.tidemark.delivery;
 
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.log.ErasedKeys;
+import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.ErasureService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
@@ -10,7 +13,9 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.Sha256;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.subscription.RedriveStore;
 import io.tidemark.topic.SubscriptionName;
@@ -18,10 +23,13 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -49,10 +57,17 @@ public final class DeadLetterTopics {
 
     private final TopicAdmin topics;
     private final Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce;
+    private final ErasedKeys erased;
+    private final ErasureService erasures;
 
     /** @param produce appends record batches */
     public DeadLetterTopics(
-            TopicAdmin topics, Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {
+            TopicAdmin topics,
+            Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce,
+            ErasedKeys erased,
+            ErasureService erasures) {
+        this.erased = erased;
+        this.erasures = erasures;
         this.topics = topics;
         this.produce = produce;
     }
@@ -81,8 +96,9 @@ public final class DeadLetterTopics {
         return exists ? topics.describe(name) : created;
     }
 
-    /** Appends a record to the topic for dead letters. */
-    ResultOrError<BatchAppendResult> append(TopicName topic, Topic source, DeliveredRecord delivered, String error) {
+    /** Appends a record, which was read from the partition {@code read}, to the topic for dead letters. */
+    ResultOrError<?> append(
+            TopicName topic, Topic source, TopicPartition read, DeliveredRecord delivered, String error) {
         StoredRecord record = delivered.record();
         List<RecordHeader> headers = new ArrayList<>(withoutOurs(record.headers()));
         headers.add(header(TOPIC, delivered.source().topic().value()));
@@ -91,11 +107,43 @@ public final class DeadLetterTopics {
         headers.add(header(ERROR, error));
         headers.add(header(TOPIC_ID, source.id().toString()));
         NewRecord letter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
-        return append(topic, List.of(letter));
+        return append(topic, read, Map.of(record.offset(), letter));
     }
 
-    /** Appends letters as one batch, and creates their topic if it is missing. Queues use this too. */
-    public ResultOrError<BatchAppendResult> append(TopicName topic, List<NewRecord> letters) {
+    /**
+     * Appends letters as one batch, and creates their topic if it is missing. Leaves out those whose record is being erased.
+     * Queues use this too.
+     *
+     * @param letters by the offset that their record has in the partition {@code read}
+     */
+    public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> letters) {
+        return PartitionErrorConverter.guard(topic, () -> {
+            Map<Long, NewRecord> kept = new TreeMap<>(letters);
+            kept.keySet().removeAll(erasedAmong(read, kept).keySet());
+            ResultOrError<Long> result = kept.isEmpty()
+                    ? ResultOrError.of(0L)
+                    : write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
+            // An erasure that has begun meanwhile may have searched this topic before these letters were there.
+            for (Bytes key : Set.copyOf(erasedAmong(read, kept).values())) {
+                result =
+                        result.then(written -> erasures.erase(new TopicPartition(topic, 0), key, RequestDeadline.NONE));
+            }
+            return result;
+        });
+    }
+
+    /** Returns the keys of the records that an erasure removes, by offset. */
+    private Map<Long, Bytes> erasedAmong(TopicPartition read, Map<Long, NewRecord> letters) {
+        Map<Long, Bytes> keys = new HashMap<>();
+        letters.forEach((offset, letter) -> letter.key().ifPresent(key -> keys.put(offset, key)));
+        Map<Bytes, Long> tombstones = keys.isEmpty() ? Map.of() : erased.read(read, Collections.min(keys.keySet()));
+        keys.entrySet()
+                .removeIf(key -> key.getKey()
+                        > tombstones.getOrDefault(Sha256.of(key.getValue().asByteBuffer()), -1L));
+        return keys;
+    }
+
+    private ResultOrError<BatchAppendResult> write(TopicName topic, List<NewRecord> letters) {
         Bytes batch = BatchWriter.plain(letters, Optional.empty());
         ResultOrError<BatchAppendResult> answer = tryToAppend(topic, batch);
         boolean isMissing = answer instanceof ResultOrError.Failure<BatchAppendResult> refused

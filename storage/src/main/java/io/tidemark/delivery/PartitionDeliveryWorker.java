@@ -17,7 +17,6 @@ import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
-import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.HeldBatches;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -470,12 +469,13 @@ final class PartitionDeliveryWorker {
                 SubscriptionCursor leased, RecordsToDeliver sent, Decision decision) {
             SubscriptionCursor after = decision.cursor();
             if (decision.deadLetter().isPresent()) {
-                ResultOrError<BatchAppendResult> stored = deadLetters.append(
+                ResultOrError<?> stored = deadLetters.append(
                         subscription.deadLetters().orElseThrow(),
                         source,
+                        new TopicPartition(subscription.topic(), id.partition().partition()),
                         decision.deadLetter().get(),
                         after.attempts().lastError());
-                if (stored instanceof ResultOrError.Failure<BatchAppendResult> refused) {
+                if (stored instanceof ResultOrError.Failure<?> refused) {
                     return tryLater(
                             leased,
                             "cannot store a dead letter: " + refused.details().message());

@@ -16,8 +16,6 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.TopicAndPartitionFinder;
-import io.tidemark.produce.BatchAppendResult;
-import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -44,7 +42,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -70,7 +67,6 @@ public final class SubscriptionService {
     /**
      * The services through which subscriptions access the log.
      *
-     * @param produce used to write to dead-letter topics
      * @param decoders creates what decodes the records of one call
      */
     public record LogAccess(
@@ -80,20 +76,8 @@ public final class SubscriptionService {
             PartitionReader reader,
             PartitionFetcher fetch,
             ListOffsetsService listOffsets,
-            Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce,
-            Supplier<UnaryOperator<DeliveredRecord>> decoders) {
-        /** Creates an access that decodes no record. */
-        public LogAccess(
-                TopicAdmin topics,
-                TopicAndPartitionFinder partitions,
-                PartitionHeadStore heads,
-                PartitionReader reader,
-                PartitionFetcher fetch,
-                ListOffsetsService listOffsets,
-                Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {
-            this(topics, partitions, heads, reader, fetch, listOffsets, produce, UnaryOperator::identity);
-        }
-    }
+            DeadLetterTopics deadLetters,
+            Supplier<UnaryOperator<DeliveredRecord>> decoders) {}
 
     public SubscriptionService(
             ItemStore items,
@@ -101,7 +85,7 @@ public final class SubscriptionService {
             DeliveryPools pools,
             RecordFilter.Compiler filters,
             RuntimeEnvironment environment) {
-        DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
+        DeadLetterTopics deadLetters = log.deadLetters();
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartOffsetLookup(log.listOffsets());

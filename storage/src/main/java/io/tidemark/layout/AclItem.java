@@ -2,12 +2,12 @@ package io.tidemark.layout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.record.Sha256;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -34,7 +34,7 @@ public record AclItem(AclBinding acl) {
     private static final String PERMISSION = "permission";
 
     public ItemKey key() {
-        MessageDigest hash = sha256();
+        MessageDigest hash = Sha256.newDigest();
         for (String field : List.of(
                 acl.pattern().resourceType().name(),
                 acl.pattern().name(),
@@ -47,14 +47,6 @@ public record AclItem(AclBinding acl) {
         }
         return new ItemKey(
                 AccessVersion.PARTITION_KEY, SORT_PREFIX + HexFormat.of().formatHex(hash.digest(), 0, 16));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 
     /** Returns the query for all ACLs. */

@@ -48,6 +48,8 @@ public final class TableItem {
     /** The number of rows with a note in {@code kafka_error}. Absent if there is none. */
     private static final AttributePath ERROR_ROWS = AttributePath.of("errorRows");
 
+    private static final AttributePath OBSTACLE = AttributePath.of("obstacle");
+
     private TableItem() {}
 
     public static ItemKey key(TopicName topic) {
@@ -94,17 +96,17 @@ public final class TableItem {
 
     public static Item encode(StoredTable table) {
         TableProgress progress = table.progress();
-        String next = progress.nextOffsets().stream().map(String::valueOf).collect(joining(","));
         ItemBuilder item = new ItemBuilder()
                 .set(TOPIC, ItemValue.of(table.topic().value()))
                 .set(TOPIC_ID, ItemValue.of(table.topicId().toString()))
                 .set(CREATED, ItemValue.of(table.createdAt().toEpochMilli()))
                 .set(DROPPING, ItemValue.of(table.dropping() ? 1 : 0))
-                .set(NEXT, ItemValue.of(next))
+                .set(NEXT, ItemValue.of(text(progress.nextOffsets())))
                 .set(COLUMNS, ItemValue.of(progress.columns().toString()))
                 .set(MISSED, ItemValue.of(progress.missedOffsets()));
         progress.metadataLocation().ifPresent(location -> item.set(METADATA, ItemValue.of(location)));
         progress.error().ifPresent(error -> item.set(ERROR, ItemValue.of(error)));
+        progress.obstacle().ifPresent(obstacle -> item.set(OBSTACLE, ItemValue.of(obstacle)));
         setColumns(item, DERIVED, progress.derivedColumns());
         setColumns(item, REFUSED, progress.refusedColumns().reasons());
         progress.refusedColumns()
@@ -148,7 +150,8 @@ public final class TableItem {
                                     columnsOf(attributes, REFUSED),
                                     item.attribute(REPAIR.attribute())
                                             .map(any -> Instant.ofEpochMilli(attributes.number(REPAIR)))),
-                            item.attribute(ERROR_ROWS.attribute()).isPresent() ? attributes.number(ERROR_ROWS) : 0));
+                            attributes.numberOrZero(ERROR_ROWS.attribute()),
+                            attributes.optionalText(OBSTACLE)));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());
         }
@@ -166,7 +169,11 @@ public final class TableItem {
         return columns;
     }
 
-    private static List<Long> offsets(String text) {
+    static String text(List<Long> offsets) {
+        return offsets.stream().map(String::valueOf).collect(joining(","));
+    }
+
+    static List<Long> offsets(String text) {
         return text.isEmpty()
                 ? List.of()
                 : Arrays.stream(text.split(",", -1)).map(Long::valueOf).toList();

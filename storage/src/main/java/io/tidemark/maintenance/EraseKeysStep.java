@@ -219,7 +219,7 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             if (!failed.isEmpty()) {
                 throw new IllegalStateException(
                         "erasures have failed, because their tombstones are no longer at the offsets " + failed
-                                + ". Run `tidemark erase --history` again for their keys.");
+                                + ". Run `tidemark erase` again for their keys.");
             }
             return done();
         }

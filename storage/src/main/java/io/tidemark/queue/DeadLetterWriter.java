@@ -1,12 +1,13 @@
 package io.tidemark.queue;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.Mark;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
@@ -78,13 +79,13 @@ final class DeadLetterWriter {
                 new LeaseReader(fetcher, cache, partition, limits, HeapShare.LARGEST_PIECE_BYTES).read(dead);
         List<Long> finished = new ArrayList<>(found.withoutRecord());
         for (List<RangeRecord> batch : batches(found.records(), reasons)) {
-            ResultOrError<?> appended = PartitionErrorConverter.guard(
+            ResultOrError<?> appended = topics.append(
                     topic.get(),
-                    () -> topics.append(
-                            topic.get(),
-                            batch.stream()
-                                    .map(record -> letter(partition, lease, record, reasons))
-                                    .toList()));
+                    partition.queue().topicPartition(partition.number()),
+                    batch.stream()
+                            .collect(toMap(
+                                    record -> record.record().offset(),
+                                    record -> letter(partition, lease, record, reasons))));
             if (appended instanceof ResultOrError.Failure<?> failure) {
                 LOG.warn(
                         "cannot append dead letters, group={} topic={} reason={}",

@@ -23,6 +23,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.TimestampType;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.Collections;
 import java.util.HashMap;
@@ -182,10 +183,11 @@ final class CallSource {
 
     /** Appends a new letter for each one that has failed again, up to the first that is refused. */
     Optional<RefusedLetter> appendFailed(Letters letters, Answer answer, long nowMs) {
+        TopicName topic = letters.after().topic();
         for (Map.Entry<Long, NewRecord> letter :
                 letters.failedAgain(answer, nowMs).entrySet()) {
             // Together, the letters could be larger than the topic allows.
-            if (log.deadLetters().append(letters.after().topic(), List.of(letter.getValue()))
+            if (log.deadLetters().append(topic, new TopicPartition(topic, 0), Map.ofEntries(letter))
                     instanceof ResultOrError.Failure<?> failure) {
                 return Optional.of(new RefusedLetter(letter.getKey(), failure.details()));
             }

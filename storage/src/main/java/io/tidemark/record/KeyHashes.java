@@ -2,7 +2,6 @@ package io.tidemark.record;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +41,7 @@ public final class KeyHashes {
     }
 
     public KeyHashes() {
-        try {
-            this.digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        this.digest = Sha256.newDigest();
     }
 
     /** Returns what a read asks for that compares stored bytes. */

@@ -10,7 +10,6 @@ import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -458,13 +457,9 @@ final class RecordReader implements AutoCloseable {
         if (size <= MAX_KEY_BYTES) {
             return input.readNBytes(size);
         }
-        try {
-            MessageDigest hash = MessageDigest.getInstance("SHA-256");
-            transfer(size, new DigestOutputStream(OutputStream.nullOutputStream(), hash));
-            return Arrays.copyOf(hash.digest(), MAX_KEY_BYTES + 1);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        MessageDigest hash = Sha256.newDigest();
+        transfer(size, new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+        return Arrays.copyOf(hash.digest(), MAX_KEY_BYTES + 1);
     }
 
     private void transfer(long bytes, OutputStream out) throws IOException {

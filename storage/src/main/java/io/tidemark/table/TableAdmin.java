@@ -1,10 +1,13 @@
 package io.tidemark.table;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.layout.RowRemoval;
 import io.tidemark.log.ReadableRange;
 import io.tidemark.log.ReadableRangeReader;
 import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.Sha256;
 import io.tidemark.table.TableStatus.State;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumns;
@@ -112,6 +115,25 @@ public final class TableAdmin {
                         !found.dropping() && found.progress().metadataLocation().isPresent())
                 .ifPresent(registry::requestRepair);
         return table.isPresent() || describe(name).isPresent();
+    }
+
+    /**
+     * Asks the next runs to remove the rows of a key. The table of an earlier topic with this name loses them too.
+     *
+     * @param ends for each partition, the offset from which rows stay
+     * @return what {@link #withRows} does
+     */
+    public Optional<StoredTable> erase(Topic topic, Bytes key, List<Long> ends) {
+        Optional<StoredTable> found = withRows(topic.name());
+        Bytes hash = Sha256.of(key.asByteBuffer());
+        found.ifPresent(table -> registry.request(
+                new RowRemoval(table.topicId(), hash, 0, table.belongsTo(topic) ? ends : List.of(), "", 0)));
+        return found;
+    }
+
+    /** Returns the stored table of this topic, unless it is being dropped. */
+    public Optional<StoredTable> withRows(TopicName name) {
+        return tableOf(name).filter(table -> !table.dropping());
     }
 
     private Optional<StoredTable> tableOf(TopicName name) {

@@ -2,17 +2,21 @@ package io.tidemark.table;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.RowRemoval;
 import io.tidemark.layout.TableItem;
 import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.log.ErasedKeys;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableProgress;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -37,11 +41,13 @@ public final class TableRegistry {
 
     private final ItemStore items;
     private final TopicAdmin topics;
+    private final ErasedKeys erased;
     private final Clock clock;
 
-    public TableRegistry(ItemStore items, TopicAdmin topics, Clock clock) {
+    public TableRegistry(ItemStore items, TopicAdmin topics, ErasedKeys erased, Clock clock) {
         this.items = items;
         this.topics = topics;
+        this.erased = erased;
         this.clock = clock;
     }
 
@@ -88,7 +94,37 @@ public final class TableRegistry {
 
     /** Forgets a table after its {@link TableJob.Drop} is done. */
     public void dropped(StoredTable table) {
+        removals(table).forEach(this::removed);
         items.delete(TableItem.key(table.topic()), TableItem.unchangedConditions(table));
+    }
+
+    public List<RowRemoval> removals(StoredTable table) {
+        List<RowRemoval> found = new ArrayList<>();
+        new ItemIterator(items, RowRemoval.range(table.topicId(), ITEMS_PER_QUERY))
+                .forEachRemaining(entry -> found.add(RowRemoval.decode(table.topicId(), entry.item())));
+        return found;
+    }
+
+    public void request(RowRemoval removal) {
+        items.put(removal.key(), removal.encode(), List.of(ItemFormatVersion.absentCondition()));
+    }
+
+    /** Call this before a table is created. It can copy records whose erasure has begun, and which found no table. */
+    public void requestUnfinishedErasures(Topic topic) {
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            PartitionId id = topic.partition(i);
+            erased.read(new TopicPartition(topic.name(), i), 0)
+                    .forEach((hash, tombstone) -> request(RowRemoval.of(id, hash, 0, tombstone + 1)));
+        }
+    }
+
+    /** Stores the cursor of a request, unless that has ended. */
+    public void report(RowRemoval removal) {
+        items.put(removal.key(), removal.encode(), List.of(ItemFormatVersion.currentCondition()));
+    }
+
+    public void removed(RowRemoval removal) {
+        items.delete(removal.key(), List.of());
     }
 
     /** Returns the table that has the table name of this topic. It may belong to another topic. */

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param error why the last run failed. Only its first {@link #MAX_ERROR_CHARS} characters are kept.
  * @param derivedColumns the type of each column that is neither fixed nor declared, by name
  * @param rowsWithError how many rows have a note in {@code kafka_error}
+ * @param obstacle why the table would keep the rows of an erased key
  */
 public record TableProgress(
         Optional<String> metadataLocation,
@@ -27,7 +28,8 @@ public record TableProgress(
         Optional<String> error,
         Map<String, String> derivedColumns,
         RefusedColumns refusedColumns,
-        long rowsWithError) {
+        long rowsWithError,
+        Optional<String> obstacle) {
     public static final int MAX_ERROR_CHARS = 1_000;
 
     /** The progress of a table that no run has reported on. */
@@ -47,32 +49,38 @@ public record TableProgress(
             TableColumns columns,
             long missedOffsets,
             Optional<String> error) {
-        this(metadataLocation, nextOffsets, columns, missedOffsets, error, Map.of(), RefusedColumns.NONE, 0);
-    }
-
-    public TableProgress withError(String message) {
-        return new TableProgress(
+        this(
                 metadataLocation,
                 nextOffsets,
                 columns,
                 missedOffsets,
-                Optional.of(message),
-                derivedColumns,
-                refusedColumns,
-                rowsWithError);
+                error,
+                Map.of(),
+                RefusedColumns.NONE,
+                0,
+                Optional.empty());
     }
 
-    public TableProgress with(Optional<Instant> repairRequestedAt, long newRowsWithError) {
+    public TableProgress withError(String message) {
+        return with(Optional.of(message), refusedColumns.repairRequestedAt(), rowsWithError, obstacle);
+    }
+
+    public TableProgress with(
+            Optional<String> newError,
+            Optional<Instant> repairRequestedAt,
+            long newRowsWithError,
+            Optional<String> newObstacle) {
         RefusedColumns refused = new RefusedColumns(refusedColumns.reasons(), repairRequestedAt);
         return new TableProgress(
                 metadataLocation,
                 nextOffsets,
                 columns,
                 missedOffsets,
-                error,
+                newError,
                 derivedColumns,
                 refused,
-                newRowsWithError);
+                newRowsWithError,
+                newObstacle);
     }
 
     public long nextOffset(int partition) {

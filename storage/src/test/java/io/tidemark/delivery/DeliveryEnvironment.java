@@ -193,7 +193,7 @@ final class DeliveryEnvironment {
 
     private Answer call(String name, List<DeliveredRecord> records) {
         List<String> values = records.stream()
-                .map(delivered -> delivered.record().value().orElseThrow().utf8())
+                .map(delivered -> delivered.record().value().map(Bytes::utf8).orElse("(tombstone)"))
                 .toList();
         calls.add(values);
         times.add(log.now());

@@ -15,13 +15,16 @@ import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.ExpandingBatches;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -137,6 +140,28 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.calls).hasSize(2);
         assertThat(env.calls.get(1)).hasSize(2).contains("behind an open transaction");
         assertThat(env.progress(0).cursor().next()).isEqualTo(env.log.head(0).lastStableOffset());
+    }
+
+    @Test
+    void recordThatIsErasedDuringItsCallBecomesNoDeadLetterNorDoesItsTombstone() {
+        TopicPartition first = new TopicPartition(DeliveryEnvironment.TOPIC, 0);
+        env.subscribe();
+        env.answer(values -> {
+            if (env.calls.size() == 5) {
+                TestEnvironment.value(env.process.erasures().erase(first, Bytes.utf8("ann"), RequestDeadline.NONE));
+            }
+            return DeliveryEnvironment.failed();
+        });
+        NewRecord record = new NewRecord(
+                env.log.clock().millis(), Optional.of(Bytes.utf8("ann")), Optional.of(Bytes.utf8("secret")), List.of());
+        TestEnvironment.value(
+                TestEnvironment.produce(env.process, first, BatchWriter.plain(List.of(record), Optional.empty())));
+
+        env.deliver();
+        env.passes(Duration.ofMinutes(15));
+
+        assertThat(env.progress(0).cursor().next()).isEqualTo(2);
+        assertThat(env.deadLetters()).isEmpty();
     }
 
     @Test

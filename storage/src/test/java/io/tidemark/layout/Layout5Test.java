@@ -68,6 +68,17 @@ final class Layout5Test {
     }
 
     @Test
+    void rowRemovalMatchesGoldenFileAndLiesOutsideTheTables() {
+        StoredItemExample golden = StoredItemExample.read(5, "row-removal.txt");
+        RowRemoval removal = RowRemoval.of(new PartitionId(PARTITION.topic(), 1), StoredItemExample.bytes("0102"), 3, 9)
+                .at("00000000000000000004/a.parquet", 5);
+
+        assertThat(new StoredItemExample(removal.key(), removal.encode())).isEqualTo(golden);
+        assertThat(RowRemoval.decode(PARTITION.topic(), golden.item())).isEqualTo(removal);
+        assertThat(removal.key().sortKey()).isLessThan("0");
+    }
+
+    @Test
     void swapMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read(5, "swap.txt");
         SwapItem item = new SwapItem(

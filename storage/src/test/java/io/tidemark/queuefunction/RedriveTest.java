@@ -16,8 +16,11 @@ import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction.Settings;
 import io.tidemark.queue.QueueName;
 import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
@@ -99,6 +102,28 @@ final class RedriveTest {
         env.calls.clear();
         redrive();
         assertThat(sent()).containsExactly("orders-0@1 #4");
+    }
+
+    @Test
+    void erasedLetterThatFailsAgainBecomesNoNewLetter() {
+        NewRecord record = new NewRecord(
+                env.log.clock().millis(), Optional.of(Bytes.utf8("ann")), Optional.of(Bytes.utf8("secret")), List.of());
+        value(TestEnvironment.produce(
+                env.deliver,
+                new TopicPartition(QUEUE.topic(), 0),
+                BatchWriter.plain(List.of(record), Optional.empty())));
+        giveUpAll();
+        value(env.deliver
+                .erasures()
+                .erase(new TopicPartition(FunctionEnvironment.LETTERS, 0), Bytes.utf8("ann"), RequestDeadline.NONE));
+        env.answer(call -> FAILED);
+
+        redrive();
+
+        assertThat(env.calls).hasSize(1);
+        assertThat(env.letters())
+                .extracting(letter -> letter.value().isPresent())
+                .containsExactly(true, false);
     }
 
     private List<String> newLetters(int old) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.UnreliableProxy;
@@ -86,6 +87,28 @@ final class LocalTablesIT {
             assertThat(run("tables")).isEmpty();
             assertThat(table).doesNotExist();
             assertThat(server.errors()).doesNotContain("WARN", "SEVERE", "ERROR");
+        }
+    }
+
+    @Test
+    void eraseReachesAPausedTableAlthoughTheTopicHasLostTheRecord() throws Exception {
+        try (LocalServer server = startIn(directory.resolve("data"))) {
+            url = server.url();
+            run("topics", "create", "people", "-p", "1", "tidemark.table.enable=true");
+            Stream.of("ann", "bob", "ann").forEach(key -> run("write", "people", "v", "--key", key));
+            maintain();
+            run("tables", "pause", "people", "--yes");
+            run("topics", "trim", "people", "-p", "0", "-o", "3", "--yes");
+
+            CommandResult erased = result("erase", "people", "--key", "ann", "--history", "--yes");
+            maintain();
+
+            assertThat(erased.status()).as(erased.err()).isZero();
+            assertThat(new ObjectMapper()
+                            .readTree(call("GET", "/iceberg/v1/namespaces/tidemark/tables/people"))
+                            .findValuesAsText("total-records"))
+                    .startsWith("3")
+                    .endsWith("1");
         }
     }
 

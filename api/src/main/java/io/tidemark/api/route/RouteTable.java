@@ -172,6 +172,7 @@ public final class RouteTable {
             onBothHosts("GET", PARTITION, ADMIN, "getPartition", DESCRIBE_TOPIC),
             onBothHosts("POST", TOPIC + "/records:delete", ADMIN, "deleteRecords", DELETE_TOPIC)
                     .body(JSON),
+            onBothHosts("GET", TOPIC + "/copies", ADMIN, "listCopies", DESCRIBE_TOPIC_CONFIGS),
             // A writer's IAM policy may end with "records*", so this path must not begin like that.
             onBothHosts("POST", TOPIC + "/keys:erase", ADMIN, "eraseKey", DELETE_TOPIC)
                     .body(JSON),

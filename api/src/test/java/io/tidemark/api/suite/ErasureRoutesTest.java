@@ -8,12 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.table.TableRegistry;
+import io.tidemark.topic.StoredTable;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +95,7 @@ abstract class ErasureRoutesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'key':{'type':'STRING','data':'ann'}}                  | 400 | partition_id
+            {'partition_id':0,'table':true}                         | 400 | either
             {'partition_id':0}                                      | 400 | key
             {'partition_id':0,'key':'ann'}                          | 400 | key
             {'partition_id':0,'key':{'type':'STRING'}}              | 400 | needs data
@@ -99,6 +108,55 @@ abstract class ErasureRoutesTest {
 
         assertThat(api.get(ORDERS + "/partitions").json().findValuesAsText("high_watermark"))
                 .containsExactly("3", "0");
+    }
+
+    @Test
+    void tableThatKeepsRowsGetsTheRequestAndRefusesWithTheCause() {
+        String body = "{'table':true," + ANN + "}";
+        assertThat(ok(post("/keys:erase", body))).hasToString("{\"has_table\":false}");
+        post("/configs:alter", "{'data':[{'name':'tidemark.table.enable','value':'true'}]}");
+        TableRegistry tables = api.tidemark().tables();
+        StoredTable table = tables.jobs().get(0).table();
+        tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("The tag x")));
+
+        assertRefused(post("/keys:erase", body), 400, "keeps the rows", "The tag x");
+
+        assertThat(tables.removals(table))
+                .singleElement()
+                .satisfies(request -> assertThat(request.ends()).containsExactly(3L, 0L));
+    }
+
+    @Test
+    void copiesNameTheTopicsThatCanHaveLetters() {
+        Stream.of("orders.mail.dead", "orders2.mail.dead", "orders.dead")
+                .forEach(name -> env.create(name, 1, Map.of()));
+
+        assertThat(ok(api.get(ORDERS + "/copies")))
+                .hasToString(
+                        "{\"has_table\":false,\"dead_letter_topics\":[\"dlq.billing\",\"orders.mail.dead\"],\"hidden_dead_letter_topics\":0}");
+    }
+
+    @Test
+    void letterThatIsWrittenWhileItsErasureBeginsIsErasedByItsWriter() {
+        JsonNode held = queue.receive("{'limit':1}");
+        calls.beforeFirst(
+                StoreCall::isHeadUpdate,
+                () -> TestEnvironment.value(env.process()
+                        .erasures()
+                        .erase(
+                                new TopicPartition(new TopicName("orders"), 0),
+                                Bytes.utf8("ann"),
+                                RequestDeadline.NONE)));
+
+        queue.acknowledge(QueueClient.entry(held, "reject"));
+        maintainAfter(Duration.ZERO);
+
+        assertThat(api.get(TOPICS + "/dlq.billing/records").json().path("data"))
+                .singleElement()
+                .satisfies(tombstone -> {
+                    assertThat(tombstone.path("offset").asLong()).isOne();
+                    assertThat(tombstone.at("/value/data").isNull()).isTrue();
+                });
     }
 
     @Test

@@ -119,7 +119,8 @@ abstract class TableRoutesTest {
                         Optional.empty(),
                         Map.of(),
                         refused,
-                        3));
+                        3,
+                        Optional.empty()));
 
         assertThat(repair().status()).isEqualTo(204);
 

@@ -2,9 +2,9 @@ package io.tidemark.cli.input;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The last record of a file can still grow. So it joins the hash only when the next one arrives.
  */
 public final class RecordHashes {
-    private final MessageDigest beforeLast = sha256();
+    private final MessageDigest beforeLast = Sha256.newDigest();
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private final List<String> milestones = new ArrayList<>();
     private @Nullable InputRecord first;
@@ -42,7 +42,7 @@ public final class RecordHashes {
 
     /** Returns the hash of some bytes. */
     public static String of(Bytes bytes) {
-        MessageDigest hash = sha256();
+        MessageDigest hash = Sha256.newDigest();
         hash.update(bytes.asByteBuffer());
         return hex(hash);
     }
@@ -118,14 +118,6 @@ public final class RecordHashes {
 
     private static String hex(MessageDigest hash) {
         return HexFormat.of().formatHex(hash.digest());
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
     }
 
     private static MessageDigest copy(MessageDigest hash) {

@@ -1,6 +1,5 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.route.StrictUtf8Codec;
@@ -14,11 +13,15 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.manage.KeyCounts.InPartition;
 import io.tidemark.record.Bytes;
 import io.tidemark.topic.TopicConfig;
+import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -29,15 +32,15 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code tidemark erase}: writes a tombstone to each partition that has a key, with an order if need be. */
+/** The command {@code tidemark erase}: orders the erasure of a key in each partition that has it, and in its copies. */
 @Command(
         name = "erase",
-        description = "erase the records of one key from all partitions of a topic",
+        description = "erase the records of one key from a topic, its dead letters and its table",
         footer = {
             "It searches the topic, asks, and writes a tombstone to each partition that has exactly this key.",
+            "It fails if the key can stay in the dead letters or the table, and names the place.",
             "",
-            "  tidemark erase customers --key c-17",
-            "  tidemark erase accounts --key a-17 --history"
+            "  tidemark erase customers --key c-17"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class EraseCommand implements Runnable {
@@ -56,9 +59,7 @@ public final class EraseCommand implements Runnable {
     @Option(names = "--key-base64", paramLabel = "BYTES", description = "a key that is no text, or has a schema")
     Optional<String> base64 = Optional.empty();
 
-    @Option(
-            names = "--history",
-            description = "also on a topic that is not compacted; all other keys keep their history")
+    @Option(names = "--history", description = "has no effect, because each erasure removes the history")
     boolean history;
 
     @Mixin
@@ -78,24 +79,19 @@ public final class EraseCommand implements Runnable {
         api.list(ApiCall.topicPath(topic) + "/configs")
                 .forEach(config -> configs.put(
                         config.path("name").asText(), config.path("value").asText()));
-        boolean needsOrders = !configs.getOrDefault("cleanup.policy", "").contains("compact");
-        if (needsOrders && !history) {
-            throw new CommandFailure("The topic " + topic + " is not compacted, so a tombstone erases nothing."
-                    + " Add --history to erase all records of this key, and keep those of all other keys.");
-        }
         boolean hasKeyIndex = Boolean.parseBoolean(configs.get(TopicConfig.KEY_INDEX));
-        KeyCounts found = new KeyCounts(
-                api, topic, key, needsOrders, hasKeyIndex, spec.commandLine().getErr());
+        PrintWriter err = spec.commandLine().getErr();
+        KeyCounts found = new KeyCounts(api, topic, key, hasKeyIndex, err);
         show(found, key);
-        ErasureOutlook outlook = new ErasureOutlook(api, topic, configs, needsOrders);
         listing.summarize(
                 "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
-        outlook.copies(letters -> commandFor(letters, key, /* withHistory= */ true))
-                .forEach(listing::summarize);
+        listing.summarize(
+                "Copies stay in your own backups and replicas. On AWS, the backup of DynamoDB keeps them 35 days longer,"
+                        + " and a bucket with versions for bucket_noncurrent_days.");
         Map<Integer, InPartition> open = new TreeMap<>(found.partitionsOf(key));
         Map<Integer, Long> tombstones = new TreeMap<>();
         open.forEach((partition, records) -> {
-            if (found.isErased(key, partition, records)) {
+            if (found.isErased(partition, records)) {
                 tombstones.put(partition, records.lastOffset());
             }
         });
@@ -103,23 +99,37 @@ public final class EraseCommand implements Runnable {
         if (!tombstones.isEmpty()) {
             listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
         }
+        KeyCopies copies = new KeyCopies(api, topic, key, err, target -> commandFor(target, key));
+        KeyCopies.Found copied = copies.search(Set.of(topic));
+        List<String> leftovers = copied.leftovers();
+        List<String> targets = new ArrayList<>(copied.hasTable() ? List.of("the key's rows in the table") : List.of());
+        copied.letters().keySet().forEach(name -> targets.add("the key's dead letters in " + name));
         if (!open.isEmpty()) {
             listing.summarize(
                     "In each partition with the key, consumers and workers will get one record without a value.");
             TopicLeftovers.filtersAgainstTombstones(topic, api).forEach(listing::summarize);
-            confirmation.requireAlways(() -> "Erase " + count(open) + " of " + topic + "?");
-            String route = needsOrders ? "/keys:erase" : "/records";
-            open.keySet().forEach(partition -> tombstones.put(partition, writeTombstone(api, route, partition, key)));
-            listing.summarize("Wrote a tombstone to each of these partitions: " + open.keySet()
-                    + ". Readers get the earlier values until "
-                    + (needsOrders
-                            ? "maintenance removes them. \"tidemark topics describe\" shows the progress."
-                            : "compaction removes them."));
+            targets.add(0, count(open) + " of " + topic);
+        }
+        if (!targets.isEmpty()) {
+            confirmation.requireAlways(() -> "Erase " + String.join(", and ", targets) + "?");
+            open.keySet().forEach(partition -> tombstones.put(partition, writeTombstone(copies, partition)));
+            if (!open.isEmpty()) {
+                listing.summarize(
+                        "Wrote a tombstone to each of these partitions: " + open.keySet()
+                                + ". Readers get the earlier values until maintenance removes them. \"tidemark topics describe\" shows the progress.");
+            }
+            leftovers = copies.erase(listing::summarize);
+        }
+        if (!leftovers.isEmpty()) {
+            throw new CommandFailure(String.join("\n", leftovers));
         }
         if (!tombstones.isEmpty()) {
-            outlook.times(tombstones, Instant.now()).forEach(listing::summarize);
+            new ErasureOutlook(api, topic, configs)
+                    .times(tombstones, Instant.now())
+                    .forEach(listing::summarize);
         } else if (found.hasValueInAnotherSpelling()) {
-            throw new CommandFailure("Nothing was erased, but another spelling of the key has a value.");
+            throw new CommandFailure(
+                    "No record of " + topic + " was erased, but another spelling of the key has a value.");
         }
     }
 
@@ -142,7 +152,7 @@ public final class EraseCommand implements Runnable {
 
     private void show(KeyCounts found, Bytes key) {
         if (found.partitionsOf(key).isEmpty()) {
-            listing.summarize("No record of " + topic + " has exactly this key. Nothing was written.");
+            listing.summarize("No record of " + topic + " has exactly this key.");
         } else {
             listing.print(
                     found.partitionsOf(key).entrySet().stream()
@@ -156,7 +166,7 @@ public final class EraseCommand implements Runnable {
         }
         found.spellings()
                 .forEach((other, words) -> listing.summarize(words + " stays, with " + count(found.partitionsOf(other))
-                        + ". If it is the same person, run: " + commandFor(topic, other, history)));
+                        + ". If it is the same person, run: " + commandFor(topic, other)));
         if (found.unreadSpellings() > 0) {
             listing.summarize(
                     "Another spelling stays in " + PartitionRange.count(found.unreadSpellings())
@@ -164,12 +174,11 @@ public final class EraseCommand implements Runnable {
         }
     }
 
-    private String commandFor(String target, Bytes key, boolean withHistory) {
+    private String commandFor(String target, Bytes key) {
         String option = StrictUtf8Codec.decode(key.toByteArray())
                 .filter(plain -> Terminal.safe(plain).equals(plain))
                 .map(plain -> "--key=" + Terminal.forShell(plain))
                 .orElseGet(() -> "--key-base64=" + Base64.getEncoder().encodeToString(key.toByteArray()));
-        option += withHistory ? " --history" : "";
         String server = spec.commandLine().getParseResult().matchedOptions().stream()
                 .filter(given -> given.longestName().matches("--(url|user|ca|sign)"))
                 .distinct()
@@ -180,17 +189,11 @@ public final class EraseCommand implements Runnable {
                 + (target.startsWith("-") ? option + server + " -- " + target : target + " " + option + server);
     }
 
-    /** Returns the offset. A second tombstone does no harm, so the request needs no idempotency key. */
-    private long writeTombstone(ApiClient api, String route, int partition, Bytes key) {
-        ObjectNode record = JsonNodeFactory.instance.objectNode().put("partition_id", partition);
-        record.putObject("key").put("type", "BINARY").put("data", key.toByteArray());
+    /** Returns the offset. */
+    private long writeTombstone(KeyCopies copies, int partition) {
         try {
-            JsonNode result = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + route, record)
-                    .repeatable());
-            if (!result.has("offset") || result.path("error_code").asInt(200) != 200) {
-                throw new CommandFailure(result.path("message").asText());
-            }
-            return result.path("offset").asLong();
+            ObjectNode body = JsonNodeFactory.instance.objectNode().put("partition_id", partition);
+            return copies.send(topic, body).path("offset").asLong();
         } catch (CommandFailure e) {
             throw new CommandFailure("The key is not erased from partition " + partition
                     + " on, so run the command again. " + e.getMessage());

@@ -11,7 +11,6 @@ import io.tidemark.cli.manage.KeySearches.Found;
 import io.tidemark.record.Bytes;
 import java.io.PrintWriter;
 import java.text.Normalizer;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,7 +28,6 @@ final class KeyCounts {
     private final ApiClient api;
     private final String topic;
     private final KeySearches searches;
-    private final boolean needsOrders;
     private final Map<Bytes, SortedMap<Integer, InPartition>> keys = new LinkedHashMap<>();
     private final Map<Bytes, String> spellings = new LinkedHashMap<>();
 
@@ -50,13 +48,9 @@ final class KeyCounts {
         }
     }
 
-    /**
-     * @param needsOrders whether a tombstone erases only together with an order
-     * @throws CommandFailure if a part of the topic was not searched
-     */
-    KeyCounts(ApiClient api, String topic, Bytes key, boolean needsOrders, boolean hasKeyIndex, PrintWriter err) {
+    /** @throws CommandFailure if a part of the topic was not searched */
+    KeyCounts(ApiClient api, String topic, Bytes key, boolean hasKeyIndex, PrintWriter err) {
         this.searches = new KeySearches(api, topic, err);
-        this.needsOrders = needsOrders;
         this.api = api;
         this.topic = topic;
         StrictUtf8Codec.decode(key.toByteArray()).ifPresent(text -> {
@@ -119,31 +113,18 @@ final class KeyCounts {
                 || spellings.keySet().stream()
                         .filter(other -> !lookalikes.contains(other))
                         .anyMatch(other -> partitionsOf(other).entrySet().stream()
-                                .anyMatch(in ->
-                                        in.getValue().hasValue() && !isErased(other, in.getKey(), in.getValue())));
+                                .anyMatch(in -> in.getValue().hasValue() && !isErased(in.getKey(), in.getValue())));
     }
 
     /** Returns whether the last record of the key is a tombstone that will remove the others. */
-    boolean isErased(Bytes key, int partition, InPartition found) {
-        return found.endsWithTombstone()
-                && (needsOrders
-                        ? hasOrder(partition, found.lastOffset())
-                        : isCommitted(key, partition, found.lastOffset()));
+    boolean isErased(int partition, InPartition found) {
+        return found.endsWithTombstone() && hasOrder(api, topic, partition, found.lastOffset());
     }
 
-    private boolean hasOrder(int partition, long offset) {
+    static boolean hasOrder(ApiClient api, String topic, int partition, long offset) {
         return api.find(ApiCall.topicPath(topic) + "/partitions/" + partition).stream()
                 .flatMap(status -> status.at("/erasures/offsets").valueStream())
                 .anyMatch(ordered -> ordered.asLong() == offset);
-    }
-
-    /** Returns false also if an open transaction holds the record back. */
-    private boolean isCommitted(Bytes key, int partition, long lastOffset) {
-        List<Long> newest = new ArrayList<>();
-        searches.newest(
-                exactly(key).put("isolation_level", "read_committed").put("partition", partition),
-                record -> newest.add(record.offset()));
-        return newest.contains(lastOffset);
     }
 
     /**
@@ -193,7 +174,7 @@ final class KeyCounts {
         return record.partition() + "/" + record.offset();
     }
 
-    private static ObjectNode exactly(Bytes key) {
+    static ObjectNode exactly(Bytes key) {
         return query().put("exact_key", Base64.getEncoder().encodeToString(key.toByteArray()));
     }
 

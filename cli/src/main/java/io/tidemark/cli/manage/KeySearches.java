@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 /** Runs the searches of {@code erase}, in splits once the API offers them, and shows their progress. Used by one thread. */
 final class KeySearches {
     private static final int PAGE_RECORDS = 5_000;
+    private static final List<String> ORIGINS = List.of("__dlq.errors.topic", "tidemark-topic");
 
     private final ApiClient api;
     private final String topic;
@@ -33,8 +34,17 @@ final class KeySearches {
     private final SplitProgress bytes;
     private int searches;
 
-    /** @param key empty if the record is too large for HTTP */
-    record Found(int partition, long offset, long timestampMs, Optional<Bytes> key, boolean hasValue)
+    /**
+     * @param key empty if the record is too large for HTTP
+     * @param origin the topic whose dead letter the record is. A letter of a letter can name two, and the last one counts.
+     */
+    record Found(
+            int partition,
+            long offset,
+            long timestampMs,
+            Optional<Bytes> key,
+            boolean hasValue,
+            Optional<String> origin)
             implements PlacedRecord {
         static Found of(JsonNode record) {
             boolean isTooLarge = record.has("too_large");
@@ -42,10 +52,18 @@ final class KeySearches {
                     record.path("partition_id").asInt(),
                     record.path("offset").asLong(),
                     record.path("timestamp").asLong(),
-                    Optional.of(Bytes.wrap(Base64.getDecoder()
-                                    .decode(record.at("/key/data").asText())))
-                            .filter(any -> !isTooLarge),
-                    isTooLarge || record.path("value").hasNonNull("data"));
+                    Optional.of(decode(record.at("/key/data"))).filter(any -> !isTooLarge),
+                    isTooLarge || record.path("value").hasNonNull("data"),
+                    record.path("headers")
+                            .valueStream()
+                            .filter(header ->
+                                    ORIGINS.contains(header.path("name").asText()))
+                            .reduce((earlier, later) -> later)
+                            .map(header -> decode(header.path("value")).utf8()));
+        }
+
+        private static Bytes decode(JsonNode base64) {
+            return Bytes.wrap(Base64.getDecoder().decode(base64.asText("")));
         }
     }
 
@@ -60,29 +78,20 @@ final class KeySearches {
      * Passes on each record of the query once, in the offset order of its partition. Returns false if the search has
      * scanned much: it has needed splits, or a page before the last has found nothing.
      *
-     * @throws CommandFailure if a part of the topic was not searched. So does {@link #newest}.
+     * @throws CommandFailure if a part of the topic was not searched
      */
     boolean all(ObjectNode query, Consumer<Found> found) {
-        return new Search(query.put("order", "partition"), SplitRead.Kind.PARTITION, Long.MAX_VALUE, found).run();
-    }
-
-    /** Passes on the newest record of the query, if there is one. */
-    void newest(ObjectNode query, Consumer<Found> found) {
-        new Search(query.put("order", "newest"), SplitRead.Kind.NEWEST, 1, found).run();
+        return new Search(query.put("order", "partition"), found).run();
     }
 
     private final class Search implements SplitApi<Found> {
         private final ObjectNode query;
-        private final SplitRead.Kind kind;
-        private final long limit;
         private final Consumer<Found> found;
 
         private long count;
 
-        Search(ObjectNode query, SplitRead.Kind kind, long limit, Consumer<Found> found) {
+        Search(ObjectNode query, Consumer<Found> found) {
             this.query = query.put("key_format", "binary").put("value_format", "binary");
-            this.kind = kind;
-            this.limit = limit;
             this.found = found;
         }
 
@@ -90,18 +99,19 @@ final class KeySearches {
         boolean run() {
             searches++;
             bytes.restart();
-            ObjectNode body = query.deepCopy().put("limit", Math.min(limit, PAGE_RECORDS));
+            ObjectNode body = query.deepCopy().put("limit", PAGE_RECORDS);
             try (line) {
                 int maxParallel = Integer.MAX_VALUE;
                 for (boolean isQuick = true; ; ) {
                     Answer<Found> page = fetch(api, call(body));
                     take(page.fields(), page.records(), Optional.empty());
-                    if (count == limit || !page.fields().hasNonNull("next_page_token")) {
+                    if (!page.fields().hasNonNull("next_page_token")) {
                         return isQuick;
                     }
                     isQuick &= !page.records().isEmpty();
-                    if (SplitRead.isWorthIt(page.fields(), page.records().size(), limit - count, maxParallel)) {
-                        if (finishInSplits(new SplitRead(kind, /* isSearch= */ true, page, Map.of(), maxParallel))) {
+                    if (SplitRead.isWorthIt(page.fields(), page.records().size(), Long.MAX_VALUE, maxParallel)) {
+                        if (finishInSplits(new SplitRead(
+                                SplitRead.Kind.PARTITION, /* isSearch= */ true, page, Map.of(), maxParallel))) {
                             return false;
                         }
                         maxParallel = 1;
@@ -109,18 +119,19 @@ final class KeySearches {
                     body.set("page_token", page.fields().path("next_page_token"));
                 }
             } catch (CommandFailure e) {
-                throw new CommandFailure("The search is incomplete, so nothing was erased. " + e.getMessage());
+                throw new CommandFailure(
+                        "The search is incomplete, so nothing was erased from " + topic + ". " + e.getMessage());
             }
         }
 
         /** Returns false if the chain must go on. */
         private boolean finishInSplits(SplitRead rest) {
-            try (ParallelRead<Found> splits = new ParallelRead<>(this, rest, limit - count)) {
+            try (ParallelRead<Found> splits = new ParallelRead<>(this, rest, Long.MAX_VALUE)) {
                 MergedPage<Found> page;
                 do {
-                    page = splits.next(limit - count);
+                    page = splits.next(Long.MAX_VALUE);
                     take(page.fields(), page.records(), Optional.of(splits));
-                } while (!page.isLast() && count < limit);
+                } while (!page.isLast());
                 return true;
             } catch (ChainNeeded e) {
                 return false;

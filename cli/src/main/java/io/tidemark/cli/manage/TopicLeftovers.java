@@ -6,7 +6,6 @@ import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.RegistryClient;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Says what stays when a topic or its records are deleted, in one sentence for each thing. */
@@ -18,7 +17,7 @@ final class TopicLeftovers {
 
     /** Call this before the deletion, which takes the subscriptions along. */
     static List<String> of(String topic, ApiClient api, RegistryClient registry) {
-        return Stream.of(table(topic, api), deadLetters(topic, api, letters -> ""), subjects(topic, registry))
+        return Stream.of(table(topic, api), deadLetters(topic, api), subjects(topic, registry))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -33,16 +32,14 @@ final class TopicLeftovers {
                         .toList());
     }
 
-    /** @param advice gets the name of a topic with dead letters, and returns the end of its line */
-    static List<String> deadLetters(String topic, ApiClient api, UnaryOperator<String> advice) {
+    private static List<String> deadLetters(String topic, ApiClient api) {
         return unlessRefused(
                 "The dead letters of its subscriptions stay, if it has any.",
                 () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
                         .map(found ->
                                 topic + "." + found.path("subscription_name").asText() + ".dead")
                         .filter(letters -> api.find(ApiCall.topicPath(letters)).isPresent())
-                        .map(letters ->
-                                "The topic " + letters + " stays, with the dead letters." + advice.apply(letters))
+                        .map(letters -> "The topic " + letters + " stays, with the dead letters.")
                         .toList());
     }
 
@@ -60,24 +57,6 @@ final class TopicLeftovers {
                                 + found.path("subscription_name").asText()
                                 + " has filters, which can leave that record out. If its function must get it, first add the pattern "
                                 + TOMBSTONES + " to them.")
-                        .toList());
-    }
-
-    static List<String> lettersOfQueues(String topic, ApiClient api, UnaryOperator<String> advice) {
-        return unlessRefused(
-                "The dead letters of its queues stay, if it has any.",
-                () -> api.list("/queues").stream()
-                        .filter(queue -> queue.path("topic_name").asText().equals(topic))
-                        .flatMap(queue ->
-                                api
-                                        .find(QueuesCommand.pathOf(
-                                                topic, queue.path("group_id").asText()))
-                                        .stream())
-                        .flatMap(queue -> Stream.ofNullable(
-                                queue.path("dead_letter_topic").textValue()))
-                        .distinct()
-                        .map(letters ->
-                                "The topic " + letters + " stays, with the dead letters." + advice.apply(letters))
                         .toList());
     }
 

@@ -79,7 +79,7 @@ public final class TopicsCommand implements Runnable {
                 + (orders.path("failed").asInt() == 0
                         ? ""
                         : " " + orders.path("failed")
-                                + " FAILED: run \"tidemark erase --history\" again for each key since then.");
+                                + " FAILED: run \"tidemark erase\" again for each key since then.");
     }
 
     /** The web page has the same words, in settings.js. */

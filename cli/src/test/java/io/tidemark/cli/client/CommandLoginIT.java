@@ -99,6 +99,25 @@ class CommandLoginIT {
     }
 
     @Test
+    void eraseNamesDeadLettersThatTheUserMayNotSeeOrRead() throws IOException {
+        secure.addUser("dpo");
+        secure.allow("dpo", AclOperation.ALL, ResourceType.TOPIC, "salaries");
+        secure.allow("dpo", AclOperation.DESCRIBE, ResourceType.TOPIC, "dlq.seen");
+        ApiClient admin = connect();
+        List<String> letters = List.of("dlq.seen", "dlq.secret");
+        letters.forEach(name -> admin.createTopic(name, Optional.empty(), Map.of()));
+
+        String printed = runAs("dpo", "erase salaries -k ann --history -y");
+
+        for (String name : letters) {
+            runAs(ADMIN, "topics delete --yes " + name);
+        }
+        assertThat(printed)
+                .contains("can stay in dlq.seen", "dead letters that you may not see")
+                .doesNotContain("dlq.secret");
+    }
+
+    @Test
     void commandTakesThePasswordFromItsEnvironment() throws IOException {
         assertThat(runAs("alice", "write orders hello")).contains("Wrote 1 record to orders.");
     }

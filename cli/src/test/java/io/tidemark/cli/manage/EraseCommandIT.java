@@ -60,7 +60,6 @@ final class EraseCommandIT {
         run("v\n".repeat(15_001), "write TOPIC -k o'k -p 0");
         run("", "write TOPIC v -k \"o'k\" -p 1");
         run("", "write TOPIC v -k o'k -p 2");
-        run("", "queues create TOPIC mailers");
         Instant before = Instant.now();
 
         CommandResult result = run("y\n", "erase TOPIC --key o'k");
@@ -70,7 +69,6 @@ final class EraseCommandIT {
         assertThat(result.err())
                 .contains(
                         "Erase 15,002 records",
-                        "dlq.mailers stays",
                         "tidemark erase " + topic + " --key='\"o'\\''k\"' --url=" + SERVER.url() + "\n");
         assertThat(Pattern.compile("gone by (\\S+Z)")
                         .matcher(result.err())
@@ -98,7 +96,7 @@ final class EraseCommandIT {
     }
 
     @Test
-    void tombstoneOfAnOpenOrAbortedTransactionDoesNotCount() {
+    void tombstoneOfAProducerDoesNotCountHoweverItsTransactionEnds() {
         create("max.compaction.lag.ms=1d");
         try (KafkaProducer<String, String> producer = producer("transactional.id", topic)) {
             producer.initTransactions();
@@ -115,7 +113,8 @@ final class EraseCommandIT {
             }
 
             assertThat(run("", "erase TOPIC -k k -y").err())
-                    .contains("tombstone already: [0].", "each of these partitions: [1, 2].");
+                    .contains("each of these partitions: [0, 1, 2].")
+                    .doesNotContain("tombstone already");
         }
     }
 
@@ -223,43 +222,6 @@ final class EraseCommandIT {
     }
 
     @Test
-    void erasureThatLostItsCompactionCanBeRepeatedWithHistory() {
-        create("delete.retention.ms=0");
-        run("", "write TOPIC secret -k k");
-        run("", "erase TOPIC -k k --history -y");
-        run("", "topics configure TOPIC cleanup.policy=delete");
-
-        run("", "erase TOPIC -k k --history -y");
-        SERVER.runMaintenance();
-
-        assertThat(run("", "read TOPIC --key k").out()).isEmpty();
-    }
-
-    @Test
-    void lineAboutDeadLettersHasTheCommandForTheirTopic() {
-        create("max.compaction.lag.ms=1d");
-        run("", "write TOPIC v -k k");
-        run("", "queues create TOPIC packers");
-
-        assertThat(run("", "erase TOPIC -k k -y").err().lines())
-                .filteredOn(line -> line.contains("dlq.packers stays"))
-                .singleElement()
-                .asString()
-                .contains("after the workers have got the tombstone")
-                .endsWith("tidemark erase dlq.packers --key=k --history --url=" + url);
-    }
-
-    @Test
-    void deadLettersOfADeletedQueueAreNotPassedOverInSilence() {
-        create("max.compaction.lag.ms=1d");
-        run("", "write TOPIC v -k k");
-        run("", "queues create TOPIC sorters");
-        run("", "queues delete TOPIC sorters");
-
-        assertThat(run("", "erase TOPIC -k k -y").err()).contains("deleted queues", "dlq.GROUP", topic + ".NAME.dead");
-    }
-
-    @Test
     void subscriptionWhoseFiltersCanMissTheTombstoneIsNamedBeforeTheQuestion() {
         create("max.compaction.lag.ms=1d");
         run("", "write TOPIC v -k k");
@@ -308,14 +270,12 @@ final class EraseCommandIT {
             host.start(new HandlerDependencies(log.process(), "test", log.clock()));
             url = host.url();
             run("", "topics create TOPIC -p 3 retention.ms=-1");
-            run("", "queues create TOPIC mailers");
             run("1\n2\n", "write TOPIC -k other -p 0");
             Stream.of(0, 2).forEach(partition -> run("secret\n", "write TOPIC -k k -p " + partition));
             run("", "write TOPIC --tombstone -k k -p 2");
 
             assertThat(run("y\n", "erase TOPIC -k k --history").err())
                     .containsSubsequence(
-                            "dlq.mailers stays",
                             "consumers and workers will get one record without a value",
                             "Erase 3 records",
                             "each of these partitions: [0, 2].",
@@ -403,13 +363,12 @@ final class EraseCommandIT {
             compact | --key-base64 ! -y   | 2 | is not base64
             compact | -y                  | 2 | give either
             compact | -k j -k k -y        | 2 | --key is given more than once
-            delete  | --key k -y          | 1 | is not compacted
-            delete  | --key k -y          | 1 | Add --history
+            delete  | --key k             | 1 | A script needs --yes
             delete  | --key k --history   | 1 | A script needs --yes
             delete  | -k K --history -y   | 0 | No record of
-            delete  | -k base64:aw== --history -y | 1 | --key=k --history
+            delete  | -k base64:aw== --history -y | 1 | --key=k --url
             """)
-    void nothingIsWrittenWithoutConsentOrMatchOrCompaction(String policy, String options, int status, String message) {
+    void nothingIsWrittenWithoutConsentOrMatch(String policy, String options, int status, String message) {
         run("", "topics create TOPIC -p 3 cleanup.policy=" + policy);
         run("", "write TOPIC v -k k -p 1");
 
@@ -421,8 +380,8 @@ final class EraseCommandIT {
     }
 
     @Test
-    void openTransactionAndMissingConfigAreNamed() {
-        create("tidemark.key.index=true");
+    void openTransactionAndEndlessTombstoneAreNamed() {
+        create("tidemark.key.index=true delete.retention.ms=" + Long.MAX_VALUE);
         try (KafkaProducer<String, String> producer = producer("transactional.id", "importer")) {
             producer.initTransactions();
             producer.beginTransaction();
@@ -431,18 +390,10 @@ final class EraseCommandIT {
             assertThat(run("", "erase TOPIC --key-base64 aw== --yes").err())
                     .contains(
                             "Partition 1 keeps the key while a transaction is open from offset 0 (importer)",
-                            "max.compaction.lag.ms=1d")
-                    .doesNotContain("gone by");
+                            "If that ends soon",
+                            "delete.retention.ms=1d")
+                    .doesNotContain("key is gone by");
         }
-    }
-
-    @Test
-    @Exhaustive
-    void tableIsNamedWithItsDefaultHold() {
-        create("tidemark.table.enable=true");
-        run("", "write TOPIC v -k k");
-
-        assertThat(run("", "erase TOPIC -k k -y").err()).contains("by up to 168 hours", "Its table stays");
     }
 
     @Test

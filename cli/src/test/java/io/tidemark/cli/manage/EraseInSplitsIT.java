@@ -112,7 +112,8 @@ final class EraseInSplitsIT {
 
         CommandResult result = erase("--yes");
 
-        assertThat(result.err()).contains("The search is incomplete, so nothing was erased.", "status 403");
+        assertThat(result.err())
+                .contains("The search is incomplete, so nothing was erased from " + topic, "status 403");
         assertThat(result.status()).isOne();
         assertThat(direct("read", topic).out()).hasLineCount(48);
     }
@@ -133,23 +134,6 @@ final class EraseInSplitsIT {
         assertThat(result.err()).contains("The search is incomplete", "deleted meanwhile");
         assertThat(result.status()).isOne();
         assertThat(direct("read", topic).out()).hasLineCount(48 - 9);
-    }
-
-    @Test
-    @Exhaustive
-    void searchBackwardsForATombstoneUsesSplits() {
-        direct("erase", topic, "--key=43", "--yes");
-        // A plan that cuts off the last record offers splits, as an empty page of a large partition does.
-        IntStream.range(0, 3).forEach(partition -> direct("write", topic, "v", "--key=44", "--partition=" + partition));
-        proxy.rewrite(text -> text.contains("newest") && !text.contains("page_token")
-                ? text.replace("\"limit\"", "\"split_bytes\":1,\"limit\"")
-                : tiny(text));
-
-        CommandResult result = eraseAt(proxy.url(), "43");
-
-        assertThat(result.err()).contains("tombstone already: [0, 1, 2].");
-        assertThat(result.status()).isZero();
-        assertThat(requests).anyMatch(request -> request.contains("newest") && request.contains("max_bytes"));
     }
 
     @Test

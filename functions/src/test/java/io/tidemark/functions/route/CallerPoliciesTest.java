@@ -104,14 +104,12 @@ class CallerPoliciesTest {
     }
 
     @Test
-    void eraseOnlyDescribesWhatBelongsToOtherTopics() throws IOException {
+    void eraseAlsoReadsAndErasesDeadLettersButWritesNoRecord() throws IOException {
         Set<String> expected = new TreeSet<>(READ);
-        expected.addAll(on("orders", "eraseKey", "produceRecords", "getTable", "listSubscriptions"));
-        NAMES.getOrDefault("group_id", List.of()).forEach(group -> expected.add("getQueue orders " + group));
-        expected.addAll(List.of("listQueues", "getTopic orders.billing.dead"));
-        // The manual names these: the star of the dead letters also matches a queue or a subscription with this end.
-        for (String topic : List.of("orders.dead", "orders.billing.dead")) {
-            expected.addAll(List.of("getQueue " + topic + " a.dead", "getSubscription " + topic));
+        expected.addAll(on("orders", "eraseKey", "listCopies", "listSubscriptions"));
+        for (String letters : List.of("dlq.packers", "orders.billing.dead")) {
+            expected.addAll(
+                    on(letters, "readRecords", "getPartition", "getPartitionOffset", "fetchRecords", "eraseKey"));
         }
 
         assertThat(allowedBy("Erase")).isEqualTo(expected);

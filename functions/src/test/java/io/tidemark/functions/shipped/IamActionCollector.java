@@ -169,6 +169,8 @@ final class IamActionCollector {
         call("GET", "/v3/clusters/roles/tables", "");
         call("GET", TOPICS + "/queried/table", "");
         call("POST", TOPICS + "/queried/table:repair", "");
+        call("GET", TOPICS + "/queried/copies", "");
+        call("POST", TOPICS + "/queried/keys:erase", "{\"table\":true,\"key\":{\"type\":\"STRING\",\"data\":\"k\"}}");
         call("DELETE", TOPICS + "/queried/table", "");
     }
 

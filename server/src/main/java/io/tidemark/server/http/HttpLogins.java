@@ -4,6 +4,7 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.concurrent.LruCache;
+import io.tidemark.record.Sha256;
 import io.tidemark.server.access.AccessLog;
 import io.tidemark.server.access.Login;
 import io.tidemark.server.access.LoginNotCheckedException;
@@ -12,8 +13,6 @@ import io.tidemark.server.access.Security;
 import io.tidemark.server.access.TokenValidator;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
@@ -129,12 +128,7 @@ final class HttpLogins implements AutoCloseable {
     }
 
     private static String hash(String token) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(token.getBytes(StandardCharsets.UTF_8)));
     }
 
     private CompletableFuture<Login> knownOrElse(Optional<Login> known, Supplier<Login> slowCheck) {

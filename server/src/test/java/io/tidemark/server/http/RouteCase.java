@@ -139,6 +139,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             get(T + "/partitions/0", topic(DESCRIBE)),
             of("POST " + T + "/records:delete", "{'partitions':[{'partition_id':0,'before_offset':1}]}", topic(DELETE)),
             of("POST " + T + "/keys:erase", "{'partition_id':0,'key':{'type':'STRING','data':'gone'}}", topic(DELETE)),
+            get(T + "/copies", topic(DESCRIBE_CONFIGS)),
             get("tables"),
             get("/iceberg/v1/config"),
             get("/iceberg/v1/namespaces"),

@@ -1,12 +1,11 @@
 package io.tidemark.server.kafka.network;
 
 import io.tidemark.cluster.ServerRegistry.Identity;
+import io.tidemark.record.Sha256;
 import io.tidemark.server.access.Scram;
 import io.tidemark.server.access.Users;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
@@ -121,11 +120,7 @@ public final class ServerTrust {
     }
 
     private static String hash(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(bytes));
     }
 
     private final class RegisteredCertificates implements X509TrustManager {

@@ -1,0 +1,180 @@
+package io.tidemark.cli.manage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.testing.TidemarkServer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** KEY stands for a key that no other test has. */
+final class EraseCopiesIT {
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final String topic = "t" + UUID.randomUUID();
+    private final String key = "k" + UUID.randomUUID();
+
+    @Test
+    void compactedTopicWithDefaultConfigsLosesTheValuesAlsoAfterItsPolicyChanges() {
+        run("topics create TOPIC cleanup.policy=compact");
+        run("write TOPIC secret -k KEY");
+        run("write TOPIC stays -k other");
+
+        run("erase TOPIC -k KEY -y");
+        run("topics configure TOPIC cleanup.policy=delete");
+        SERVER.runMaintenance();
+
+        assertThat(values("TOPIC")).containsExactly("stays");
+    }
+
+    @Test
+    void lettersOfADeletedQueueGoAlthoughTheTopicHasLostTheRecord() {
+        createWithLetters("TOPIC", "TOPIC-g");
+        run("queues delete TOPIC TOPIC-g");
+        run("topics trim TOPIC -p 0 -o 2 -y");
+
+        assertThat(result("erase TOPIC -k KEY").err())
+                .contains("Erase the key's dead letters in dlq." + topic + "-g?", "A script needs --yes");
+        run("erase TOPIC -k KEY --history -y");
+        assertThat(run("erase TOPIC -k KEY").err()).doesNotContain("dlq.");
+        SERVER.runMaintenance();
+
+        assertThat(values("dlq.TOPIC-g")).containsExactly("stays");
+    }
+
+    @Test
+    void recordAndTombstoneThatAreRejectedAfterTheErasureBecomeNoLetters() {
+        run("topics create TOPIC -p 1");
+        run("queues create TOPIC TOPIC-g");
+        run("write TOPIC secret -k KEY");
+        run("erase TOPIC -k KEY --history -y");
+        run("write TOPIC back -k KEY");
+
+        rejectAll("TOPIC", "TOPIC-g");
+
+        assertThat(run("read dlq.TOPIC-g --format value").out()).isEqualTo("back\n");
+    }
+
+    @Test
+    void lettersOfLettersGoToo() {
+        createWithLetters("TOPIC", "TOPIC-g");
+        run("queues create dlq.TOPIC-g TOPIC-a --start earliest");
+        rejectAll("dlq.TOPIC-g", "TOPIC-a");
+        assertThat(values("dlq.TOPIC-a")).contains("secret");
+
+        run("erase TOPIC -k KEY --history -y");
+        SERVER.runMaintenance();
+
+        assertThat(values("dlq.TOPIC-a")).containsExactly("stays");
+    }
+
+    @Test
+    void sameKeyInTheLettersOfAnotherTopicStays() {
+        createWithLetters("TOPIC", "TOPIC-g");
+        createWithLetters("TOPIC.eu", "TOPIC-eu");
+        writeLetter("TOPIC.billing.dead", "tidemark-topic", "TOPIC");
+        writeLetter("TOPIC.eu.billing.dead", "tidemark-topic", "TOPIC.eu");
+
+        run("erase TOPIC -k KEY --history -y");
+        SERVER.runMaintenance();
+
+        assertThat(values("dlq.TOPIC-g")).containsExactly("stays");
+        assertThat(values("TOPIC.billing.dead")).isEmpty();
+        assertThat(values("dlq.TOPIC-eu")).containsExactly("secret", "stays");
+        assertThat(values("TOPIC.eu.billing.dead")).containsExactly("secret");
+    }
+
+    @Test
+    void lettersOfTwoTopicsWithTheKeyFailUntilThePrintedCommandHasRun() {
+        createWithLetters("TOPIC", "TOPIC-g");
+        run("write dlq.TOPIC-g theirs -k KEY --header __dlq.errors.topic=invoices");
+
+        CommandResult result = result("erase TOPIC -k KEY --history -y");
+        SERVER.runMaintenance();
+
+        assertThat(result.status()).isOne();
+        assertThat(result.err())
+                .contains(
+                        named("can stay in dlq.TOPIC-g"),
+                        "from invoices",
+                        named("tidemark erase dlq.TOPIC-g --key=KEY --url="))
+                .doesNotContain("gone by");
+        assertThat(values("TOPIC")).containsExactly("stays");
+        assertThat(values("dlq.TOPIC-g")).containsExactly("secret", "stays", "theirs");
+        run("erase dlq.TOPIC-g -k KEY -y");
+        run("erase TOPIC -k KEY");
+    }
+
+    private void createWithLetters(String name, String group) {
+        run("topics create " + name + " -p 1");
+        run("queues create " + name + " " + group);
+        run("write " + name + " secret -k KEY");
+        run("write " + name + " stays -k other");
+        rejectAll(name, group);
+    }
+
+    private void writeLetter(String name, String header, String origin) {
+        run("topics create " + name + " -p 1");
+        run("write " + name + " secret -k KEY --header " + header + "=" + origin);
+    }
+
+    private void rejectAll(String name, String group) {
+        String path = "/v3/clusters/local/topics/" + name + "/queues/" + group + "/deliveries:";
+        JsonNode received = StrictJsonMapper.read(send("POST", path + "receive", "{\"limit\":10}"));
+        assertThat(received.path("data")).isNotEmpty();
+        send(
+                "POST",
+                path + "acknowledge",
+                "{\"acknowledgements\":[{\"type\":\"reject\",\"lock\":" + received.at("/data/0/lock") + "}]}");
+    }
+
+    private String send(String method, String path, String body) {
+        HttpResponse<String> answer = HTTP.sendAsync(
+                        HttpRequest.newBuilder(URI.create(SERVER.url() + named(path)))
+                                .header("Content-Type", "application/json")
+                                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer.body();
+    }
+
+    /** Leaves out tombstones. */
+    private List<String> values(String name) {
+        return run("read " + name + " --format value")
+                .out()
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    private String named(String text) {
+        return text.replace("TOPIC", topic).replace("KEY", key);
+    }
+
+    private CommandResult run(String line) {
+        CommandResult result = result(line);
+        assertThat(result.status()).as("%s: %s", line, result.err()).isZero();
+        return result;
+    }
+
+    private CommandResult result(String line) {
+        String[] words = (named(line) + " --url " + SERVER.url()).split(" ", -1);
+        return CommandResult.withInput(
+                new byte[0], () -> CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length)));
+    }
+}

@@ -1,0 +1,177 @@
+package io.tidemark.lake;
+
+import io.tidemark.layout.RowRemoval;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.Sha256;
+import io.tidemark.topic.StoredTable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.StructLike;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.io.CloseableIterable;
+
+/**
+ * Carries out the {@link RowRemoval}s of a table.
+ *
+ * <p>A request reads the data files in the order of their commits, so each copied or merged file comes after its cursor. It is
+ * done when it has read all files, and the copy has passed its ends. It is deleted when no older snapshot is left, because until
+ * then a rollback can bring its rows back.
+ *
+ * @param hasTopic whether the topic exists, so that more rows can come
+ */
+record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergTable table) {
+    private static final List<String> COLUMNS = List.of("kafka_partition", "kafka_offset", "kafka_key");
+    private static final String FOREIGN_FILES =
+            "Another program has added delete files, partitions or another format. Let it rewrite the files.";
+
+    /** Returns why the table would keep rows that a request removes. */
+    static Optional<String> obstacleIn(IcebergTable table) {
+        TableMetadata metadata = table.metadata();
+        boolean isForeign = metadata.currentSnapshot() != null
+                && (metadata.spec().isPartitioned() || !FileRewriter.canRewrite(table, metadata));
+        return isForeign ? Optional.of(FOREIGN_FILES) : keeperOfSnapshots(metadata, Long.MAX_VALUE);
+    }
+
+    private static Optional<String> keeperOfSnapshots(TableMetadata metadata, long before) {
+        if (!IcebergTable.allowsDeletion(metadata)) {
+            return Optional.of("The property gc.enabled=false keeps all old files. Remove it.");
+        }
+        return metadata.refs().entrySet().stream()
+                .filter(ref -> !ref.getKey().equals("main")
+                        && metadata.snapshot(ref.getValue().snapshotId()).sequenceNumber() < before)
+                .map(ref -> "The tag or branch " + ref.getKey() + " keeps old files. Remove it.")
+                .findFirst();
+    }
+
+    /** Makes at most one commit. Returns whether work is left. */
+    boolean runOnce() {
+        TableMetadata metadata = table.metadata();
+        List<RowRemoval> all = new ArrayList<>(run.log().tables().removals(stored));
+        all.replaceAll(request -> wasRolledBack(metadata, request) ? save(request.at("", 0)) : request);
+        if (advance(metadata, all.stream().filter(request -> !request.isDone()).toList())) {
+            return true;
+        }
+        for (RowRemoval request : all) {
+            Optional<String> keeper = keeperOfSnapshots(metadata, request.snapshot());
+            if (request.isDone()
+                    && metadata.snapshots().stream().allMatch(each -> each.sequenceNumber() >= request.snapshot())) {
+                run.log().tables().removed(request);
+            } else if (keeper.isPresent() && !request.keyHash().isEmpty()) {
+                throw new TableException("Erased rows stay. " + keeper.get());
+            }
+        }
+        return false;
+    }
+
+    private static boolean wasRolledBack(TableMetadata metadata, RowRemoval request) {
+        return Stream.ofNullable(metadata.currentSnapshot())
+                .flatMap(current -> SnapshotPositions.ancestors(metadata, current).stream())
+                .filter(ancestor -> ancestor.sequenceNumber() <= request.snapshot())
+                .limit(1)
+                .anyMatch(newest -> newest.sequenceNumber() < request.snapshot());
+    }
+
+    /** Moves the requests that are furthest, so that new ones cannot hold them up. Returns false if none can move. */
+    private boolean advance(TableMetadata metadata, List<RowRemoval> open) {
+        if (open.isEmpty()) {
+            return false;
+        }
+        CopyPosition position = table.position();
+        TreeMap<String, DataFile> files = new TreeMap<>();
+        IcebergTable.liveFiles(metadata, table.operations().io()).forEach(file -> files.put(placeOf(file), file));
+        String last = files.isEmpty() ? "0" : files.lastKey();
+        Predicate<RowRemoval> isCopied = request -> !hasTopic
+                || IntStream.range(0, request.ends().size())
+                        .allMatch(i -> position.nextOffset(i) >= request.ends().get(i));
+        Optional<String> start = open.stream()
+                .filter(request -> request.cursor().compareTo(last) < 0 || isCopied.test(request))
+                .map(RowRemoval::cursor)
+                .max(Comparator.naturalOrder());
+        if (start.isEmpty()) {
+            return false;
+        }
+        Map<Bytes, List<RowRemoval>> byHash = open.stream().collect(Collectors.groupingBy(RowRemoval::keyHash));
+        List<DataFile> removed = new ArrayList<>();
+        List<DataFile> written = new ArrayList<>();
+        Schema schema = metadata.schema();
+        Instant now = run.clock().instant();
+        String cursor = last;
+        long bytes = 0;
+        for (DataFile file : files.tailMap(start.get(), false).values()) {
+            if (!FileRewriter.canRead(file) || !FileRewriter.canRewrite(table, metadata)) {
+                throw new TableException("Cannot remove rows. " + FOREIGN_FILES);
+            }
+            if (hasRows(file, schema.select(COLUMNS), byHash)) {
+                removed.add(file);
+                Predicate<StructLike> stays = matcher(schema, byHash).negate();
+                FileRewriter.write(table, schema, List.of(file), now, stays, () -> true)
+                        .ifPresent(written::add);
+            }
+            bytes += file.fileSizeInBytes();
+            if (bytes >= run.limits().bytesPerCommit() || !run.hasTime().getAsBoolean()) {
+                cursor = placeOf(file);
+                break;
+            }
+        }
+        boolean isAtEnd = cursor.equals(last);
+        // Also without a hit, an older snapshot can have the rows. This commit makes the sweep forget these snapshots.
+        if (metadata.currentSnapshot() != null && (isAtEnd || !removed.isEmpty())) {
+            table.expire(metadata.currentSnapshot().snapshotId(), removed, written);
+        }
+        Snapshot clean = table.metadata().currentSnapshot();
+        for (RowRemoval request : open) {
+            if (request.cursor().equals(start.get())) {
+                String reached = isAtEnd && isCopied.test(request) ? RowRemoval.DONE : cursor;
+                save(request.at(reached, clean == null ? 0 : clean.sequenceNumber()));
+            }
+        }
+        return true;
+    }
+
+    private static String placeOf(DataFile file) {
+        return String.format(Locale.ROOT, "%020d/%s", file.fileSequenceNumber(), file.location());
+    }
+
+    private boolean hasRows(DataFile file, Schema schema, Map<Bytes, List<RowRemoval>> byHash) {
+        try (CloseableIterable<StructLike> rows = table.read(file, schema)) {
+            return CloseableIterable.filter(rows, matcher(schema, byHash))
+                    .iterator()
+                    .hasNext();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Predicate<StructLike> matcher(Schema schema, Map<Bytes, List<RowRemoval>> byHash) {
+        int[] at = COLUMNS.stream()
+                .mapToInt(name -> TableSchema.positionOf(name, schema))
+                .toArray();
+        return row -> {
+            ByteBuffer key = row.get(at[2], ByteBuffer.class);
+            return Stream.of(Bytes.EMPTY, key == null ? Bytes.EMPTY : Sha256.of(key.duplicate()))
+                    .flatMap(hash -> byHash.getOrDefault(hash, List.of()).stream())
+                    .anyMatch(each -> each.covers(row.get(at[0], Integer.class), row.get(at[1], Long.class)));
+        };
+    }
+
+    private RowRemoval save(RowRemoval request) {
+        run.log().tables().report(request);
+        return request;
+    }
+}

@@ -1,0 +1,75 @@
+package io.tidemark.layout;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.record.Sha256;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemValue;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicId;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * A request to remove rows from the Iceberg table of a topic. The item lies beside the {@link TableItem}s, outside their range.
+ * Its sort key follows from the rows, so a repeated or late request replaces no other.
+ *
+ * @param keyHash the SHA-256 of the key whose rows go. If it has no bytes, the rows of all keys go.
+ * @param from the first offset that goes
+ * @param ends for each partition, the first offset that stays. An empty list means all offsets of all partitions.
+ * @param cursor the data files up to this place have none of the rows; empty before the first file
+ * @param snapshot the sequence number of the snapshot for which the cursor holds
+ */
+public record RowRemoval(TopicId topic, Bytes keyHash, long from, List<Long> ends, String cursor, long snapshot) {
+    /** The cursor of a request that has read all files with its offsets. It sorts after each place. */
+    public static final String DONE = "~";
+
+    /** Returns the request for the rows of one partition from {@code from} to before {@code end}. */
+    public static RowRemoval of(PartitionId id, Bytes keyHash, long from, long end) {
+        List<Long> ends = IntStream.rangeClosed(0, id.partition())
+                .mapToObj(partition -> partition == id.partition() ? end : 0)
+                .toList();
+        return new RowRemoval(id.topic(), keyHash, from, ends, "", 0);
+    }
+
+    public boolean covers(int partition, long offset) {
+        return ends.isEmpty() || (partition < ends.size() && offset >= from && offset < ends.get(partition));
+    }
+
+    public boolean isDone() {
+        return cursor.equals(DONE);
+    }
+
+    public RowRemoval at(String newCursor, long newSnapshot) {
+        return new RowRemoval(topic, keyHash, from, ends, newCursor, newSnapshot);
+    }
+
+    public ItemKey key() {
+        Bytes rows = Bytes.concat(List.of(keyHash, Bytes.utf8(from + ":" + TableItem.text(ends))));
+        String id = HexFormat.of().formatHex(Sha256.of(rows.asByteBuffer()).toByteArray(), 0, 16);
+        return new ItemKey(TableItem.PARTITION_KEY, "#" + topic + "#" + id);
+    }
+
+    public static ItemRangeQuery range(TopicId topic, int limit) {
+        return ItemRangeQuery.ascending(TableItem.PARTITION_KEY, "#" + topic + "#", "#" + topic + "#~", limit);
+    }
+
+    public Item encode() {
+        return new ItemBuilder()
+                .set("hash", ItemValue.of(keyHash))
+                .set("from", ItemValue.of(from))
+                .set("ends", ItemValue.of(TableItem.text(ends)))
+                .set("cursor", ItemValue.of(cursor))
+                .set("snapshot", ItemValue.of(snapshot))
+                .build();
+    }
+
+    public static RowRemoval decode(TopicId topic, Item item) {
+        AttributeReader read = ItemFormatVersion.read("removal of rows of the topic " + topic, item);
+        List<Long> ends = TableItem.offsets(read.text("ends"));
+        return new RowRemoval(
+                topic, read.bytes("hash"), read.number("from"), ends, read.text("cursor"), read.number("snapshot"));
+    }
+}
