@@ -335,7 +335,7 @@ class WebPageIT {
                 "/topics/same/records:batch",
                 "{entries: " + texts + ".map((data, i) =>"
                         + " ({id: `${i}`, timestamp: 1e12 + i * 9e9, key: {type: 'STRING', data}, value: {type: 'STRING', data}}))}");
-        write("same", "{timestamp: 1779292800000000, value: {type: 'BINARY', data: '+/8='}}");
+        write("same", "{timestamp: 290000000000000, value: {type: 'BINARY', data: '+/8='}}");
         write(
                 "same",
                 "{key: {type: 'JSONSCHEMA', schema: '{}', data: -7}, value: {type: 'JSONSCHEMA', schema: '{}',"
