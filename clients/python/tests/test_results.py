@@ -2,14 +2,9 @@ import json
 
 import pytest
 
-from tidemark import TopicRecord, _log, aio, on_records
+from tidemark import TopicRecord, aio, on_records
 
 PAUSE = {"statusCode": 503, "headers": {"Retry-After": "30"}}
-
-
-@pytest.fixture(autouse=True)
-def no_earlier_warnings(monkeypatch):
-    monkeypatch.setattr(_log, "_warned", {})
 
 
 def event(value):
@@ -31,17 +26,35 @@ def test_plain_and_async_handlers_can_ask_for_a_pause(headers):
 
 
 @pytest.mark.parametrize("form", ["auto", "text", "bytes"])
-def test_result_that_equals_the_value_neither_pauses_nor_warns(form, caplog):
+def test_result_that_equals_the_value_neither_pauses_nor_fails(form):
     assert on_records(lambda record: json.loads(record.text), form=form)(event(PAUSE)) == {"batchItemFailures": []}
-    assert caplog.messages == []
+
+
+@pytest.mark.parametrize("result", [{"statusCode": 429}, {**PAUSE, "statusCode": 500}, {"statusCode": 400}])
+def test_other_status_of_an_error_fails_its_record(result):
+    async def handler(_):
+        return result
+
+    for function in on_records(lambda _: result), aio.on_records(handler):
+        (failure,) = function(event(None))["batchItemFailures"]
+
+        assert failure["itemIdentifier"]["offset"] == 0
+        assert f"statusCode {result['statusCode']}" in failure["reason"]
+
+
+def test_status_of_a_success_finishes_its_record():
+    assert on_records(lambda _: {"statusCode": 200})(event(None)) == {"batchItemFailures": []}
 
 
 @pytest.mark.parametrize(
-    ("result", "warnings"), [({"statusCode": 429}, 1), ({**PAUSE, "statusCode": 500}, 1), ({"statusCode": 200}, 0)]
+    ("headers", "mark"), [({}, None), ({"tidemark-replay": "17"}, 17), ({"tidemark-replay": "soon"}, None)]
 )
-def test_other_status_of_an_error_warns_once(result, warnings, caplog):
-    assert on_records(lambda _: result)(event(None)) == {"batchItemFailures": []}
-    assert len(caplog.messages) == warnings
+def test_handler_sees_the_mark_of_a_replay(headers, mark):
+    seen = []
+
+    on_records(lambda record: seen.append(record.replay))(TopicRecord.event(TopicRecord.of(1, headers=headers)))
+
+    assert seen == [mark]
 
 
 class Incomparable:
@@ -54,11 +67,10 @@ class Incomparable:
 @pytest.mark.parametrize(
     ("form", "value"), [("json", "oops"), ("text", b"\xff"), ("auto", {"statusCode": 400, "a": 1})]
 )
-def test_value_that_cannot_be_compared_is_no_echo(form, value, caplog):
+def test_value_that_cannot_be_compared_is_no_echo(form, value):
     result = {"statusCode": 400, "a": Incomparable()}
 
-    assert on_records(lambda _: result, form=form)(event(value)) == {"batchItemFailures": []}
-    assert len(caplog.messages) == 1
+    assert len(on_records(lambda _: result, form=form)(event(value))["batchItemFailures"]) == 1
     assert on_records(lambda _: PAUSE, form=form)(event(value))["statusCode"] == 503
 
 

@@ -68,6 +68,15 @@ def test_reject_needs_its_option():
     ]
 
 
+def test_worker_releases_a_record_whose_result_has_the_status_of_an_error(api, topic):
+    api.answers.append(deliveries(fields(0)))
+    queue = topic.queue("q")
+
+    queue.work(lambda _: queue.stop() or {"statusCode": 500})
+
+    assert '"RELEASE"' in str(api.requests[-1]).replace("'", '"')
+
+
 def test_worker_in_a_thread_goes_on_after_the_main_thread(api, program):
     api.answers += [deliveries(fields(0)), deliveries(fields(1)), deliveries(fields(2))]
 

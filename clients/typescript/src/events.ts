@@ -5,7 +5,7 @@ import { Reject, TidemarkError } from "./errors.js";
 import { call, checkHandler, type Handler, report } from "./handlers.js";
 import { checkedOptions } from "./options.js";
 import { checkedForm, type Fields, type Form, TopicRecord } from "./records.js";
-import { pauseIn, warnOfError } from "./results.js";
+import { pauseIn, throwForError } from "./results.js";
 
 interface EventRecord {
   topic: string;
@@ -38,6 +38,7 @@ interface EventAnswer {
  * For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
  * With `deadLetters`, `Reject` makes the record a dead letter at once.
  * A result with the `statusCode` 429 or 503 and the header Retry-After stops the batch, and pauses the calls.
+ * Any other `statusCode` of 400 or more is a failure.
  */
 export function onRecords<V = unknown>(
   handler: Handler<V>,
@@ -57,9 +58,13 @@ export function onRecords<V = unknown>(
     );
     for (const [index, { fields, itemIdentifier }] of batch.entries()) {
       const record = new TopicRecord<V>(fields.topic, asInTheApi(fields), form);
-      let result: unknown;
+      let pause: ReturnType<typeof pauseIn>;
       try {
-        result = await call(handler, record);
+        const result = await call(handler, record);
+        pause = pauseIn(result, record);
+        if (!pause) {
+          throwForError(result, record);
+        }
       } catch (failure) {
         batchItemFailures.push({
           itemIdentifier,
@@ -70,7 +75,6 @@ export function onRecords<V = unknown>(
           return { batchItemFailures };
         }
       }
-      const pause = pauseIn(result, record);
       if (pause) {
         const left = batch
           .slice(index)
@@ -80,7 +84,6 @@ export function onRecords<V = unknown>(
           ? { ...pause, batchItemFailures: [...batchItemFailures, ...left], othersHandled: true }
           : { ...pause, batchItemFailures: left.slice(0, 1) };
       }
-      warnOfError(result, record);
     }
     return batchItemFailures.length ? { batchItemFailures, othersHandled: true } : { batchItemFailures };
   };

@@ -263,6 +263,12 @@ export class TopicRecord<V = unknown> {
       .map(({ name, value }) => [name, value === null ? null : fromBase64(value)]));
   }
 
+  /** The mark of the replay that has sent the record. A later replay has a higher one. Undefined outside of replays. */
+  get replay(): number | undefined {
+    const mark = new TextDecoder().decode(new Map(this.headers).get("tidemark-replay") ?? undefined);
+    return /^\d{1,15}$/.test(mark) ? Number(mark) : undefined;
+  }
+
   /** A text with which `read` or `follow` goes on after this record. */
   get cursor(): string {
     if (!this.#cursors) {

@@ -1,7 +1,7 @@
-/** Reads a handler's result that looks like an answer of HTTP. A result can be any object, and must not fail its record. */
+/** Reads a handler's result that looks like an answer of HTTP. A result can be any object. */
 
 import { fromJson, isSame } from "./encoding.js";
-import { warnOnce } from "./errors.js";
+import { TidemarkError } from "./errors.js";
 import type { TopicRecord } from "./records.js";
 
 type HeaderList = Record<string, unknown> | Iterable<[string, unknown]>;
@@ -34,12 +34,10 @@ export function pauseIn(
   });
 }
 
-export function warnOfError(result: unknown, record: TopicRecord<unknown>): void {
+/** The statusCode of an error fails its record, as it does without a client. */
+export function throwForError(result: unknown, record: TopicRecord<unknown>): void {
   if (unlessThrown(() => isError(result, record))) {
-    warnOnce(
-      "A handler has returned the statusCode of an error, but its record counts as handled. Throw an error." +
-        " Only onRecords pauses, for 429 or 503 with the header Retry-After.",
-    );
+    throw new TidemarkError(`The handler has returned the statusCode ${(result as Result).statusCode}.`);
   }
 }
 

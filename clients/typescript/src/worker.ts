@@ -4,7 +4,7 @@ import { Reject, type TidemarkError, warn, warnOnce } from "./errors.js";
 import { call, type Handler, report } from "./handlers.js";
 import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.js";
 import { type Fields, type Form, FORMATS, TopicRecord } from "./records.js";
-import { warnOfError } from "./results.js";
+import { throwForError } from "./results.js";
 
 /** The limits of one request. */
 const MAX_RECORDS = 500;
@@ -206,7 +206,7 @@ export class Worker<V> {
       if (delivery.too_large) {
         throw new Reject("The record is too large for HTTP.");
       }
-      warnOfError(await call(this.#handler, record), record);
+      throwForError(await call(this.#handler, record), record);
     } catch (failure) {
       outcome.type = failure instanceof Reject ? "REJECT" : "RELEASE";
       outcome.reason = report(record, failure);

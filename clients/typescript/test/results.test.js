@@ -15,20 +15,33 @@ test("a handler can ask for a pause", async () => {
   }
 });
 
-test("another status of an error warns once, unless the result equals the value", async (t) => {
-  const warnings = t.mock.method(console, "warn", () => {}).mock;
+test("another status of an error fails its record, unless the result equals the value", async (t) => {
+  t.mock.method(console, "warn", () => {});
   for (const form of ["auto", "text", "bytes"]) {
     assert.deepEqual(await onRecords((record) => JSON.parse(record.text), { form })(event(pause)), {
       batchItemFailures: [],
     });
   }
-  await onRecords(() => ({ statusCode: 200 }))(event(null));
-  assert.equal(warnings.callCount(), 0);
+  assert.deepEqual(await onRecords(() => ({ statusCode: 200 }))(event(null)), { batchItemFailures: [] });
 
   for (const result of [{ statusCode: 429 }, { ...pause, statusCode: 500 }]) {
-    assert.deepEqual(await onRecords(() => result)(event(null)), { batchItemFailures: [] });
-    assert.equal(warnings.callCount(), 1);
+    const reason = `The handler has returned the statusCode ${result.statusCode}.`;
+
+    assert.deepEqual(await onRecords(() => result)(event(null)), {
+      batchItemFailures: [{ itemIdentifier: { partition: "test-0", offset: 0 }, reason }],
+    });
   }
+});
+
+test("a handler sees the mark of a replay", async () => {
+  const seen = [];
+  const records = [{}, { "tidemark-replay": "17" }, { "tidemark-replay": "soon" }].map((headers) =>
+    TopicRecord.of(1, { headers }),
+  );
+
+  await onRecords((record) => void seen.push(record.replay))(TopicRecord.event(...records));
+
+  assert.deepEqual(seen, [undefined, 17, undefined]);
 });
 
 test("the headers of a pause can be Headers or a Map", async () => {
@@ -37,11 +50,12 @@ test("the headers of a pause can be Headers or a Map", async () => {
   }
 });
 
-test("a value that lacks its form is no echo", async () => {
+test("a value that lacks its form is no echo", async (t) => {
+  t.mock.method(console, "warn", () => {});
   for (const form of ["json", "text"]) {
     const given = event(Uint8Array.of(255));
 
-    assert.deepEqual(await onRecords(() => ({ statusCode: 400 }), { form })(given), { batchItemFailures: [] });
+    assert.equal((await onRecords(() => ({ statusCode: 400 }), { form })(given)).batchItemFailures.length, 1);
     assert.equal((await onRecords(() => pause, { form })(given)).statusCode, 503);
   }
 });
@@ -50,10 +64,11 @@ test("a value that the handler has changed is no echo", async () => {
   assert.equal((await onRecords((record) => Object.assign(record.value, pause))(event({ a: 1 }))).statusCode, 503);
 });
 
-test("a result that cannot be read finishes its record", async () => {
-  for (const name of ["statusCode", "headers"]) {
+test("a result fails its record only if its statusCode can be read", async (t) => {
+  t.mock.method(console, "warn", () => {});
+  for (const [name, failures] of Object.entries({ statusCode: 0, headers: 1 })) {
     const result = Object.defineProperty({ statusCode: 429 }, name, { get: () => assert.fail("unreadable") });
 
-    assert.deepEqual(await onRecords(() => result)(event(null)), { batchItemFailures: [] });
+    assert.equal((await onRecords(() => result)(event(null))).batchItemFailures.length, failures);
   }
 });

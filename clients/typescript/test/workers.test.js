@@ -42,6 +42,15 @@ test("Reject needs its option", async (t) => {
   assert.deepEqual(await failuresOf(reject, { deadLetters: true }), [{ ...entry, reject: true }]);
 });
 
+test("a worker releases a record whose result has the status of an error", patience, async (t) => {
+  const api = await start(t, deliveries(fields(0)));
+  const queue = api.topic.queue("q");
+
+  await queue.work(() => (queue.stop(), { statusCode: 500 }));
+
+  assert.equal(api.requests.at(-1).documents[0].acknowledgements[0].type, "RELEASE");
+});
+
 test("stop ends a long poll, and sends its acknowledgement again", patience, async (t) => {
   const api = await start(t, deliveries(fields(0)));
   const queue = api.topic.queue("q");

@@ -10,7 +10,7 @@ from typing import Any
 from ._errors import Reject, TidemarkError
 from ._handlers import Handler, call, checked, report
 from ._records import Form, TopicRecord, checked_form
-from ._results import pause_in, warn_of_error
+from ._results import pause_in, raise_for_error
 
 
 def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = False) -> Callable[..., dict[str, Any]]:
@@ -19,6 +19,7 @@ def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = Fa
     For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
     With `dead_letters`, `Reject` makes the record a dead letter at once.
     A result with the `statusCode` 429 or 503 and the header Retry-After stops the batch, and pauses the calls.
+    Any other `statusCode` of 400 or more is a failure.
     """
     checked(handler)
     checked_form(form)
@@ -36,18 +37,19 @@ def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = Fa
             record = TopicRecord(fields["topic"], _as_in_the_api(fields), form)
             try:
                 result = call(handler, record)
+                if not (pause := pause_in(result, record)):
+                    raise_for_error(result, record)
             except Exception as failure:  # noqa: BLE001
                 rejection = {"reject": True} if dead_letters and isinstance(failure, Reject) else {}
                 failures.append({**entry, "reason": report(record, failure), **rejection})
                 if record.delivery_count is None:
                     return {"batchItemFailures": failures}
                 continue
-            if pause := pause_in(result, record):
+            if pause:
                 if not failures:
                     return {**pause, "batchItemFailures": [entry]}
                 left = [*({**failed, "tried": True} for failed in failures), entry, *(later for later, _ in untried)]
                 return {**pause, "batchItemFailures": left, "othersHandled": True}
-            warn_of_error(result, record)
         return {"batchItemFailures": failures, "othersHandled": True} if failures else {"batchItemFailures": []}
 
     return lambda_handler

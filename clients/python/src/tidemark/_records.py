@@ -259,6 +259,12 @@ class TopicRecord:
         return self._fields.get("delivery_count")
 
     @property
+    def replay(self) -> int | None:
+        """The mark of the replay that has sent the record. A later replay has a higher one. None outside of replays."""
+        mark = dict(self.headers).get("tidemark-replay")
+        return int(mark) if mark and mark.isdigit() and len(mark) <= 15 else None
+
+    @property
     def cursor(self) -> str:
         """A text with which `read` or `follow` goes on after this record."""
         if self._place_in_read is None:

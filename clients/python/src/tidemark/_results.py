@@ -1,4 +1,4 @@
-"""Reads a handler's result that looks like an answer of HTTP. A result can be any object, and must not fail its record."""
+"""Reads a handler's result that looks like an answer of HTTP. A result can be any object."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import json
 from contextlib import suppress
 from typing import Any
 
-from ._log import warn_once
+from ._errors import TidemarkError
 from ._records import TopicRecord
 
 
@@ -23,12 +23,10 @@ def pause_in(result: Any, record: TopicRecord) -> dict[str, Any] | None:
     return None
 
 
-def warn_of_error(result: object, record: TopicRecord) -> None:
+def raise_for_error(result: Any, record: TopicRecord) -> None:
+    """The statusCode of an error fails its record, as it does without a client."""
     if _is_error(result, record):
-        warn_once(
-            "A handler has returned the statusCode of an error, but its record counts as handled. Raise an exception."
-            " Only on_records pauses, for 429 or 503 with the header Retry-After."
-        )
+        raise TidemarkError(f"The handler has returned the statusCode {result['statusCode']}.")
 
 
 def _is_error(result: object, record: TopicRecord) -> bool:

@@ -18,7 +18,7 @@ from ._http import OUTAGE_PAUSE_S, Http, is_outage
 from ._log import warn, warn_once
 from ._pages import FORMATS
 from ._records import Form, TopicRecord
-from ._results import warn_of_error
+from ._results import raise_for_error
 
 # The limits of one request.
 _MAX_RECORDS = 500
@@ -278,7 +278,7 @@ class Worker:
         try:
             if "too_large" in fields:
                 raise Reject("The record is too large for HTTP.")
-            warn_of_error(call(self._handler, record), record)
+            raise_for_error(call(self._handler, record), record)
         except BaseException as failure:  # noqa: BLE001
             if isinstance(failure, EXITS):
                 self._exits.append(failure)

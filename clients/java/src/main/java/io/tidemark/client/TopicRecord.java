@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -177,6 +178,17 @@ public final class TopicRecord {
     public OptionalInt deliveryCount() {
         JsonNode count = fields.others().path("delivery_count");
         return count.isNumber() ? OptionalInt.of(count.asInt()) : OptionalInt.empty();
+    }
+
+    /** Returns the mark of the replay that has sent the record. A later replay has a higher one. */
+    public OptionalLong replay() {
+        return storedHeaders()
+                .filter(header -> header.getKey().equals("tidemark-replay"))
+                .flatMap(header -> header.getValue().stream())
+                .map(mark -> new String(mark, StandardCharsets.UTF_8))
+                .filter(mark -> mark.matches("\\d{1,15}"))
+                .mapToLong(Long::parseLong)
+                .max();
     }
 
     /** Returns a text with which {@code read} or {@code follow} goes on after this record. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -64,6 +65,18 @@ final class HandlersTest {
 
         assertThat(answer).containsEntry("batchItemFailures", List.of());
         assertThat(seen).hasSize(1);
+    }
+
+    @Test
+    void handlerSeesTheMarkOfAReplay() {
+        List<OptionalLong> seen = new ArrayList<>();
+        NewRecord plain = NewRecord.of(1);
+
+        Tidemark.onRecords(record -> seen.add(record.replay()))
+                .apply(TopicRecord.event(
+                        plain, plain.header("tidemark-replay", "17"), plain.header("tidemark-replay", "soon")));
+
+        assertThat(seen).containsExactly(OptionalLong.empty(), OptionalLong.of(17), OptionalLong.empty());
     }
 
     @Test
