@@ -1197,7 +1197,7 @@ paths:
       summary: Delete a subscription
       responses:
         "204":
-          description: the subscription and its redrive are deleted; its dead letters stay
+          description: the subscription, its redrive and its replay are deleted; its dead letters stay
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1248,8 +1248,8 @@ paths:
       tags: [admin]
       summary: Stop delivery
       description: |
-        A call of the function that has already begun is not interrupted. A redrive stops too, until the next `:resume`
-        or `:redrive`.
+        A call of the function that has already begun is not interrupted, and `is_calling` shows it. A redrive and a replay
+        stop too, until the next `:resume`. A new one runs during the pause.
       responses:
         "200":
           description: the subscription
@@ -1306,6 +1306,51 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/subscriptions/{subscription_name}:replay:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/subscription_name"
+    post:
+      operationId: replaySubscription
+      tags: [admin]
+      summary: Send the records of a time range to the function again
+      description: |
+        The fields select as in a read. The subscription `<name>-replay` sends the records, each with the header
+        `tidemark-replay`. Until it is DONE, the same request changes nothing, and another one is refused. If the range
+        has no record, the answer has a `warning`. See `docs/reference/delivery.md#replays`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [from]
+              additionalProperties: false
+              properties:
+                from: {type: [string, integer], description: RFC 3339 or epoch milliseconds}
+                to: {type: [string, integer, "null"], description: the first time that is left out}
+                key: {type: [string, "null"]}
+                where: {type: [string, "null"]}
+                where_ignore_case: {type: [boolean, "null"]}
+                filters: {type: [array, string, "null"], items: {type: object, additionalProperties: true}}
+                decimal_mark: {enum: [point, comma, null]}
+              examples:
+                - {from: "2026-12-21T09:00:00Z", to: "2026-12-21T10:00:00Z", where: city=Oslo}
+      responses:
+        "200":
+          description: the replay
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Subscription"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/queues:
     parameters:
@@ -2067,6 +2112,8 @@ paths:
                 partition_id: {$ref: "#/components/schemas/PartitionId"}
                 timestamp: {$ref: "#/components/schemas/TimestampText"}
                 offset: {$ref: "#/components/schemas/Offset"}
+                validate_only: {type: [boolean, "null"], description: only report what the request would do}
+                allow: {$ref: "#/components/schemas/AllowSkip"}
                 partitions:
                   type: array
                   items:
@@ -3874,12 +3921,25 @@ components:
         metadata: {type: object}
         data:
           type: array
-          items:
-            type: object
-            properties:
-              topic_name: {type: string}
-              partition_id: {$ref: "#/components/schemas/PartitionId"}
-              offset: {$ref: "#/components/schemas/Offset"}
+          items: {$ref: "#/components/schemas/Move"}
+    Move:
+      description: what a seek does in one partition. The counts are offsets.
+      type: object
+      properties:
+        topic_name: {type: string}
+        partition_id: {$ref: "#/components/schemas/PartitionId"}
+        offset: {$ref: "#/components/schemas/Offset"}
+        previous_offset: {type: [integer, "null"], format: int64}
+        skipped: {type: integer, format: int64}
+        read_again: {type: integer, format: int64}
+    Moves:
+      description: only in the answer to a seek to a time
+      type: array
+      items: {$ref: "#/components/schemas/Move"}
+    AllowSkip:
+      description: Without `skip_records`, a seek to a time that skips waiting records is refused with CONSENT_NEEDED.
+      type: [array, "null"]
+      items: {$ref: "#/components/schemas/Consent"}
     Offset:
       type: integer
       format: int64
@@ -3956,7 +4016,7 @@ components:
       maxItems: 3
       items: {$ref: "#/components/schemas/Consent"}
     Consent:
-      enum: [lower_retention, other_cleanup_policy, more_partitions]
+      enum: [lower_retention, other_cleanup_policy, more_partitions, skip_records]
     Problem:
       type: object
       required: [error_code, message]
@@ -4331,12 +4391,17 @@ components:
         forward_only:
           description: only with `offset`. A partition that has already delivered the record at this offset is not moved.
           type: [boolean, "null"]
+        validate_only:
+          description: only with `timestamp`. The answer has `moves`, but nothing is moved.
+          type: [boolean, "null"]
+        allow: {$ref: "#/components/schemas/AllowSkip"}
       additionalProperties: false
     SubscriptionState:
       description: |
         WAITING means that errors hold records back: three tries in a row have failed, or the last one has and the next
         record is a minute old or has used all its tries. It is tried again within 15 minutes, or at once after `:resume`.
-      enum: [ACTIVE, PAUSED, WAITING]
+        Only a replay is ever DONE.
+      enum: [ACTIVE, PAUSED, WAITING, DONE]
     Subscription:
       type: object
       required:
@@ -4375,6 +4440,21 @@ components:
         batch_window_ms: {type: integer}
         state:
           $ref: "#/components/schemas/SubscriptionState"
+        is_calling:
+          description: only during a pause; whether a call of the subscription, its redrive or its replay may still run
+          type: boolean
+        moves: {$ref: "#/components/schemas/Moves"}
+        replay:
+          description: only if this is a replay. Its times are epoch milliseconds.
+          type: object
+          required: [subscription_name, mark, from, to, conditions]
+          properties:
+            subscription_name: {type: string, description: the subscription whose records it sends again}
+            mark: {type: integer, format: int64, description: "its start, and the value of the header `tidemark-replay`"}
+            from: {type: integer, format: int64}
+            to: {type: [integer, "null"], format: int64}
+            conditions: {type: string, description: the other fields of its request as JSON; empty without any}
+          additionalProperties: false
         reason:
           description: in the state WAITING, a sentence that says where the subscription waits, and why
           type: string
@@ -4458,6 +4538,7 @@ components:
       properties:
         warning:
           $ref: "#/components/schemas/Warning"
+        moves: {$ref: "#/components/schemas/Moves"}
         kind: {const: KafkaQueue}
         metadata:
           $ref: "#/components/schemas/Metadata"
@@ -4543,6 +4624,9 @@ components:
             calls without an answer take all of `concurrency`. PAUSED after `:pause`.
           type: string
           enum: [IDLE, RUNNING, WAITING, PAUSED]
+        is_calling:
+          description: whether a call may be running, also during a pause
+          type: boolean
         last_error:
           description: the last error since the function was set or resumed; null without one, or without READ on the topic
           type: [string, "null"]

@@ -79,7 +79,7 @@ async function effectsOf(topic, allowed) {
   ]);
   const queues = await inTurns(queueNames.filter((queue) => queue.topic_name === topic),
     (queue) => get(`${path}/queues/${segment(queue.group_id)}`, undefined));
-  const letters = [...subscriptions.filter((each) => each.dead_letters).map((each) => `${topic}.${each.subscription_name}.dead`),
+  const letters = [...subscriptions.filter((each) => each.dead_letters && !each.replay).map((each) => `${topic}.${each.subscription_name}.dead`),
     ...queues.map((queue) => queue.dead_letter_topic)];
   return {
     id,

@@ -19,14 +19,14 @@ export function functionCard(queue, path, allowedOnTopic, after) {
   const maySet = mayOnCluster('ALTER');
   const mayControl = current && (maySet || allowedOnTopic.includes('ALTER'));
   const action = (label, route, report, key) => button(label, async () => {
-    await post(`${path}:${route}`, {});
-    reportDone(report);
+    const answer = await post(`${path}:${route}`, {});
+    reportDone(route === 'pause' && answer.function.is_calling ? `${report} Calls that have begun still run.` : report);
     await after();
   }, { 'data-key': key });
   return Boolean(current || maySet) && card(
     current ? facts([
       ['Function', current.function],
-      ['State', STATES[current.state]],
+      ['State', `${STATES[current.state]}${current.state === 'PAUSED' && current.is_calling ? ', but a call may still run' : ''}`],
       ['Calls at once', `up to ${number(current.concurrency)}, each with up to ${count(current.batch_size, 'record')}`],
       current.redrive_lag > 0 && ['Redrive', `${count(current.redrive_lag, 'dead letter')} left to check`],
       current.last_error && ['Last error',

@@ -3,12 +3,13 @@
 import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user } from './api.js';
 import { ask, requireSame, reportDone } from './dialog.js';
 import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, textInput, title } from './dom.js';
-import { AGE_NOTE, count, moment, number, roughDuration, sum, words } from './format.js';
+import { AGE_NOTE, count, fromInput, moment, number, roughDuration, sum, TIME_EXAMPLES, toInput, words, ZONE } from './format.js';
 import { Listing } from './listing.js';
 import { askForReset, seekEach } from './reset.js';
 import { hasServer, lacking, mayOnCluster, topicRights } from './rights.js';
 import { consumerFields } from './topics.js';
 
+const MAX_REPLAYED_NAME = 57;
 const pathOf = (subscription) => `${topicPath(subscription.topic_name)}/subscriptions/${segment(subscription.subscription_name)}`;
 const mayControl = (allowedOnTopic) => allowedOnTopic.includes('ALTER') || mayOnCluster('ALTER');
 const errorText = (error) => (error ? h('span', { class: 'problem error' }, error) : undefined);
@@ -59,11 +60,13 @@ async function ofEachTopic() {
 /** Shows the settings of a subscription, and its progress and error in each partition. */
 export async function showSubscription(main, isCurrent, topic, name) {
   const names = { topic_name: topic, subscription_name: name };
-  const letters = isRedrive(names) ? topic : `${topic}.${name}.dead`;
-  const [subscription, allowed, allowedOnLetters, idOfTopic] = await Promise.all([
-    get(pathOf(names)), topicRights(topic), topicRights(letters), topicId(topic)]);
+  const subscription = await get(pathOf(names));
+  const letters = isRedrive(names) ? topic : `${topic}.${subscription.replay?.subscription_name ?? name}.dead`;
+  const mayHaveReplay = !isRedrive(names) && !subscription.replay && name.length <= MAX_REPLAYED_NAME;
+  const [allowed, allowedOnLetters, idOfTopic, replay] = await Promise.all([topicRights(topic), topicRights(letters), topicId(topic),
+    mayHaveReplay && getIfKnown(`${pathOf(names)}-replay`)]);
   const redriveName = { topic_name: letters, subscription_name: 'redrive' };
-  const mayHaveRedrive = subscription.dead_letters && !isRedrive(names);
+  const mayHaveRedrive = subscription.dead_letters && !isRedrive(names) && !subscription.replay;
   const redrive = mayHaveRedrive && allowedOnLetters.includes('READ') && await getIfKnown(pathOf(redriveName));
   if (!isCurrent()) {
     return;
@@ -76,10 +79,11 @@ export async function showSubscription(main, isCurrent, topic, name) {
   redraw(main,
     title(name, {
       up: ['subscriptions', 'Subscriptions'],
-      subtitle: `${words(subscription.state)} · ${lagText(subscription)} behind${redriveError ? ' · its redrive is stuck' : ''}`,
+      subtitle: `${words(subscription.state)}${subscription.is_calling ? ', but a call still runs' : ''} · ${lagText(subscription)} behind${redriveError ? ' · its redrive is stuck' : ''}`,
       tools: [
         button('Refresh', refresh),
         subscriptionButtons({ ...subscription, reason: subscription.reason ?? redrive?.reason }, allowed, refresh),
+        mayControl(allowed) && mayHaveReplay && button('Replay…', () => askToReplay(subscription, refresh)),
         mayControl(allowed) && mayHaveRedrive && button('Redrive…', () => askToRedrive(subscription, refresh)),
         mayOnCluster('ALTER') && button('Delete…', () => askToDelete(subscription, idOfTopic, refresh), { class: 'quiet-button problem' })],
     }),
@@ -87,20 +91,22 @@ export async function showSubscription(main, isCurrent, topic, name) {
       subscription.reason && ['Why it waits', h('span', { class: 'problem' }, subscription.reason)],
       retries.length > 0 && ['Next try', `not before ${moment(Math.min(...retries))}`],
       ['Topic', link('topics', topic)],
+      subscription.replay && ['Replay of', [subscriptionLink({ ...names, ...subscription.replay }), `, ${rangeText(subscription.replay)}`]],
       ['Function', subscription.function],
       ['Batch size', number(subscription.batch_size)],
       ['Batch window', subscription.batch_window_ms ? `${number(subscription.batch_window_ms)} ms` : 'none'],
       ['Filters', subscription.filters.length
         ? subscription.filters.map((pattern) => h('div', {}, h('code', {}, JSON.stringify(pattern))))
-        : 'none, so the function gets every record'],
+        : `none${subscription.replay ? '' : ', so the function gets every record'}`],
       ['Tries', number(subscription.tries)],
       ['Dead letters', keepsLetters
         ? [`${number(sum(partitions, 'dead_letters'))} so far, each with its error in `, allowedOnLetters.includes('READ') ? link('topics', letters) : letters]
         : 'off, so a record that fails blocks its partition'],
+      replay?.replay && ['Replay', [h('a', { href: subscriptionLink(replay).hash }, replayText(replay)), `, ${rangeText(replay.replay)}`, replay.state !== 'DONE' && lastError(replay)]],
       redrive && ['Redrive', [h('a', { href: subscriptionLink(redrive).hash }, redriveText(redrive)), redriveError]],
       mayHaveRedrive && !allowedOnLetters.includes('READ') && ['Redrive', `Its progress and errors need the permission READ on ${letters}.`],
       skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before their delivery`],
-    ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset or redrive')),
+    ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset, replay or redrive')),
     card(table([PARTITION, 'State', ...['Position', 'Lag', 'Failed tries', 'Dead letters'].map(numeric), 'Last error'],
       partitions.map((each) => [each.partition_id, words(each.state),
         ...[each.next_offset, each.lag, each.tries, each.dead_letters].map(number), errorText(each.last_error) ?? '–'])),
@@ -113,18 +119,25 @@ function redriveText({ state, partitions }) {
   return `${left ? `${words(state)}, ${count(left, 'dead letter')} left` : 'finished'}${failed ? `. In all redrives, ${count(failed, 'letter')} failed again` : ''}`;
 }
 
+function replayText({ state, partitions }) {
+  const losses = [[sum(partitions, 'dead_letters'), 'dead letter'], [sum(partitions, 'skipped'), 'deleted offset']].filter(([many]) => many);
+  return [words(state), state !== 'DONE' && `${count(sum(partitions, 'lag'), 'offset')} left`, ...losses.map(([many, noun]) => count(many, noun))].filter(Boolean).join(', ');
+}
+
+const rangeText = ({ from, to, conditions }) => `from ${moment(from)}${to === null ? '' : ` to ${moment(to)}`}${conditions && ` with ${conditions}`}`;
+
 /** Returns the buttons that pause, resume and reset a subscription; false if the user may not do that. */
 export function subscriptionButtons(subscription, allowedOnTopic, after, selectedTime) {
   const { subscription_name: name, state } = subscription;
   const action = (label, route, report, key) => button(label, async () => {
-    await post(`${pathOf(subscription)}:${route}`, {});
-    reportDone(report);
+    const answer = await post(`${pathOf(subscription)}:${route}`, {});
+    reportDone(answer.is_calling ? `${name} starts no more calls, but one still runs.` : report);
     await after();
   }, { 'aria-label': `${label} ${name}`, 'data-key': key });
-  return mayControl(allowedOnTopic) && [
+  return mayControl(allowedOnTopic) && state !== 'DONE' && [
     state !== 'PAUSED' && lastError(subscription) && action('Retry', 'resume', `${name} tries again now.`),
     state === 'PAUSED' ? action('Resume', 'resume', `Resumed ${name}.`, name) : action('Pause', 'pause', `Paused ${name}.`, name),
-    button('Reset…', () => askForReset(asConsumer(subscription), after, selectedTime?.()), { 'aria-label': `Reset ${name}` }),
+    !subscription.replay && button('Reset…', () => askForReset(asConsumer(subscription), after, selectedTime?.()), { 'aria-label': `Reset ${name}` }),
   ];
 }
 
@@ -174,6 +187,34 @@ function checkedList(text) {
   throw new Error('The filters must be a JSON list, such as [{"value":{"type":["paid"]}}].');
 }
 
+function askToReplay(subscription, after) {
+  const from = textInput({ required: true, value: toInput(Math.floor(Date.now() / 60_000 - 60) * 60_000) });
+  const to = textInput({});
+  const where = textInput({ placeholder: 'city=Oslo' });
+  const timeOf = (input) => {
+    const time = fromInput(input.value);
+    if (!Number.isFinite(time)) {
+      throw new Error(TIME_EXAMPLES);
+    }
+    return new Date(time).toISOString();
+  };
+  ask({
+    title: `Replay records to ${subscription.subscription_name}?`,
+    content: [h('p', {}, 'The function gets the records of this range again, each with the header tidemark-replay. The subscription itself does not move.'),
+      h('div', { class: 'pair' }, field('From', from, ZONE), field('To', to, 'optional')), field('Where', where, 'optional')],
+    verb: 'Replay',
+    change: async () => {
+      const body = { from: timeOf(from), to: to.value.trim() ? timeOf(to) : undefined, where: where.value.trim() || undefined };
+      const { warning } = await post(`${pathOf(subscription)}:replay`, body);
+      if (warning) {
+        throw new Error(warning);
+      }
+      return 'The replay has started.';
+    },
+    after,
+  });
+}
+
 function askToRedrive(subscription, after) {
   ask({
     title: `Redrive the dead letters of ${subscription.subscription_name}?`,
@@ -189,7 +230,9 @@ function askToDelete(subscription, idOfTopic, refresh) {
   const name = subscription.subscription_name;
   ask({
     title: `Delete the subscription ${name}?`,
-    content: h('p', {}, 'Its function gets no more records, not even from a redrive, and its position is lost. Its dead letters stay.'),
+    content: h('p', {}, subscription.replay
+      ? 'The replay ends, and its subscription goes on.'
+      : 'Its function gets no more records, not even from a redrive or a replay, and its position is lost. Its dead letters stay.'),
     verb: 'Delete',
     isDangerous: true,
     change: async () => {

@@ -238,7 +238,17 @@ public final class Tidemark {
                         deadLetters,
                         () -> decoders.get()),
                 deliveryPools,
-                patterns -> filters.compile(patterns),
+                new RecordFilter.Compiler() {
+                    @Override
+                    public ResultOrError<RecordFilter> compile(List<String> patterns) {
+                        return filters.compile(patterns);
+                    }
+
+                    @Override
+                    public ResultOrError<RecordFilter> compile(String conditions) {
+                        return filters.compile(conditions);
+                    }
+                },
                 environment);
         this.tables = new TableRegistry(items, topics, erased, environment.clock());
         this.tableAdmin = new TableAdmin(tables, topics, readableRanges, environment.executor());

@@ -115,7 +115,7 @@ final class QueueRoutes {
             request.invocation()
                     .setQueueLag(new FunctionInvocation.QueueLag(QueueJson.text(status.name()), offsets, seconds));
         }
-        return reply(200, request, status, ages);
+        return ApiReply.json(200, json(request, status, ages));
     }
 
     private ApiReply put(ApiRequest request) {
@@ -160,15 +160,15 @@ final class QueueRoutes {
     private ApiReply seek(ApiRequest request) {
         QueueName name = name(request);
         SeekRequest seek = SeekRequest.read(request.text());
-        request.describeChange(seek.logged());
+        seek.report().log(request, seek.logged());
         ResultOrError<QueueStatus> moved = seek.timestampMs()
-                .map(time -> queues.seek(name, time))
+                .map(time -> queues.seek(name, time, seek.report()::approves))
                 .orElseGet(() -> seek.isForwardOnly()
                         ? queues.skipTo(name, seek.partition(), seek.offset())
                         : queues.seek(name, seek.partition(), seek.offset()));
         QueueStatus status = HttpErrorConverter.valueOf(moved);
         functions.restart(name);
-        return reply(200, request, status);
+        return ApiReply.json(200, seek.report().addTo(json(request, status, queues.ages(status))));
     }
 
     private ApiReply delete(ApiRequest request) {
@@ -219,10 +219,10 @@ final class QueueRoutes {
     }
 
     private ApiReply reply(int status, ApiRequest request, QueueStatus queue) {
-        return reply(status, request, queue, queues.ages(queue));
+        return ApiReply.json(status, json(request, queue, queues.ages(queue)));
     }
 
-    private ApiReply reply(int status, ApiRequest request, QueueStatus queue, QueueAges ages) {
+    private ObjectNode json(ApiRequest request, QueueStatus queue, QueueAges ages) {
         Optional<Long> deadLetters = queue.deadLetterTopic()
                 .filter(topic -> request.permissions().maySeeTopic(topic.value()))
                 .flatMap(topic -> queues.countLetters(queue.name(), topic));
@@ -233,7 +233,7 @@ final class QueueRoutes {
                         .map(function -> QueueFunctionJson.write(
                                 function, sight(request), service.clock().millis()))
                         .orElse(null));
-        return ApiReply.json(status, json);
+        return json;
     }
 
     private static Sight sight(ApiRequest request) {

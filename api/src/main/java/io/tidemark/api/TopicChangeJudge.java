@@ -1,12 +1,11 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.Consent;
+import io.tidemark.api.json.Consent.Need;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ErrorName;
 import io.tidemark.topic.CleanupPolicy;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -31,8 +29,6 @@ import java.util.stream.IntStream;
  * @param allowed the request's list {@code allow}
  */
 record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
-    private record Need(Consent consent, String reason) {}
-
     void checkConfigs(TopicConfig after) {
         require(TopicConfigKeys.all().stream()
                 .flatMap(key -> need(key, after).stream())
@@ -121,20 +117,9 @@ record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
     private void require(List<Need> needs) {
         List<Need> open =
                 needs.stream().filter(need -> !allowed.contains(need.consent())).toList();
-        if (open.isEmpty()) {
-            return;
+        if (!open.isEmpty()) {
+            throw Consent.refusal(open);
         }
-        ArrayNode json = StrictJsonMapper.object().arrayNode();
-        open.forEach(
-                need -> json.addObject().put("allow", need.consent().word()).put("reason", need.reason()));
-        throw refusal(
-                open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To agree, add "
-                        + open.stream()
-                                .map(need -> need.consent().word())
-                                .distinct()
-                                .collect(Collectors.joining(" and "))
-                        + " to the list allow.",
-                Map.of("error_name", ErrorName.CONSENT_NEEDED.name(), "needs", json));
     }
 
     private static HttpErrorException refusal(String message, Map<String, ?> fields) {

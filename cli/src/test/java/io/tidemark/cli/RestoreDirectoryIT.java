@@ -1,9 +1,5 @@
 package io.tidemark.cli;
 
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.LocalServer;
@@ -19,11 +15,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,7 +161,9 @@ class RestoreDirectoryIT {
         try (LocalServer server = start(backup());
                 KafkaConsumer<String, String> consumer = consumer(server)) {
             KafkaProducer<String, String> producer = new KafkaProducer<>(
-                    Map.of("bootstrap.servers", server.kafkaAddress(), "transactional.id", "t"), new StringSerializer(), new StringSerializer());
+                    Map.of("bootstrap.servers", server.kafkaAddress(), "transactional.id", "t"),
+                    new StringSerializer(),
+                    new StringSerializer());
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("orders", "open")).get();

@@ -3,13 +3,13 @@ package io.tidemark.functions;
 import io.quarkus.runtime.StartupEvent;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.LayoutCheck;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.ReadWidth;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.InvocationRunner;
-import io.tidemark.api.search.EventFilter;
 import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
@@ -118,6 +118,7 @@ final class HandlerDependencyFactory {
                         objects, items, environment, settings, settings.clusterId(), System.out::println)
                 .with(delivery(settings))
                 .withReadWidth(width);
+        service.tidemark().topics().limitSubscribedPartitions(service.delivery().maxPartitions());
         snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
         return service;
     }
@@ -143,7 +144,7 @@ final class HandlerDependencyFactory {
                 new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
                 settings.maintenanceMargin());
         service.tidemark().queues().onEvents(observer);
-        service.tidemark().useFilters(EventFilter.compiler(service.schemas().lookup()));
+        service.tidemark().useFilters(new DeliveryFilters(service.schemas().lookup()));
         RecordSchemas.connect(service.tidemark(), service.schemas(), environment.clock());
         return service;
     }

@@ -79,6 +79,7 @@ final class ThrottledRoutesTest {
             POST topics/t/subscriptions/s:seek {'partition_id':0,'offset':0}
             POST topics/t/subscriptions/s:resume
             POST topics/t/subscriptions/s:redrive
+            POST topics/t/subscriptions/s:replay {'from':0}
             GET topics/t/subscriptions/s
             GET topics/t/subscriptions
             DELETE topics/t/subscriptions/s

@@ -3,12 +3,12 @@ package io.tidemark.server;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.access.AccessStore;
+import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
-import io.tidemark.api.search.EventFilter;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.record.RecordSchemas;
@@ -186,7 +186,8 @@ public final class LocalServer implements AutoCloseable {
                 CLUSTER_ID, options.location(), new EnvironmentVariables(System.getenv()), system);
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
-        tidemark.useFilters(EventFilter.compiler(service.schemas().lookup()));
+        tidemark.topics().limitSubscribedPartitions(service.delivery().maxPartitions());
+        tidemark.useFilters(new DeliveryFilters(service.schemas().lookup()));
         RecordSchemas.connect(tidemark, service.schemas(), system.clock());
         LocalTables maintain = new LocalTables(
                 new MaintenanceJob(service), tidemark, service.schemas().lookup(), options.location(), system.clock());

@@ -101,7 +101,13 @@ final class ConsumerGroupHttpIT {
             assertThat(lags.at("/data/0/lag").asInt()).isEqualTo(6);
             JsonNode summary = api.get("/consumer-groups/shop/lag-summary").json();
             assertThat(summary.path("total_lag").asInt()).isEqualTo(6);
-            String future = "{\"topic_name\":\"orders\",\"partition_id\":%d,\"timestamp\":\"2100-01-01T00:00:00Z\"}";
+            String future =
+                    "{\"topic_name\":\"orders\",\"partition_id\":%d,\"timestamp\":\"2100-01-01T00:00:00Z\",\"allow\":[\"skip_records\"]}";
+            assertThat(api.post(
+                                    "/consumer-groups/shop/offsets:reset",
+                                    future.formatted(0).replace("\"skip_records\"", ""))
+                            .body())
+                    .contains("CONSENT_NEEDED", "skips 6 records");
             JsonNode atTheEnd = api.post("/consumer-groups/shop/offsets:reset", future.formatted(0))
                     .json();
             assertThat(atTheEnd.at("/data/0/offset").asInt()).isEqualTo(10);

@@ -3,6 +3,7 @@ package io.tidemark.admin;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -17,6 +18,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +45,7 @@ final class PartitionCreator {
     private final RuntimeEnvironment environment;
     private final UncachedTopicReader topics;
     private final SubscriptionStore subscriptions;
+    volatile int maxSubscribedPartitions = Integer.MAX_VALUE;
 
     PartitionCreator(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
@@ -58,7 +61,11 @@ final class PartitionCreator {
      */
     ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly, Consumer<Topic> guard) {
         for (int i = 0; i < MAX_TRIES; i++) {
-            ResultOrError<TopicItem> found = topics.findLive(name).then(item -> checked(item, partitionCount));
+            ResultOrError<TopicItem> found = topics.findLive(name)
+                    .then(item -> checked(item, partitionCount))
+                    .then(item -> checkSubscribed(
+                                    item.topic().withPartitions(partitionCount), 0, maxSubscribedPartitions)
+                            .map(valid -> item));
             if (found instanceof ResultOrError.Failure<TopicItem> refused) {
                 return ResultOrError.failure(refused.details());
             }
@@ -83,6 +90,40 @@ final class PartitionCreator {
                 KafkaError.INVALID_PARTITIONS,
                 "The topic " + item.topic().name() + " has " + current + " partitions. The new number must be higher,"
                         + " and at most " + NewTopic.MAX_PARTITIONS + ", but the request has " + partitionCount + ".");
+    }
+
+    /**
+     * Refuses a topic that would bring all subscriptions together above the limit. Each subscribed partition can keep one
+     * Lambda invocation busy, so slow subscribers could use up the account's quota.
+     *
+     * @param added how many subscriptions the topic is about to get
+     */
+    ResultOrError<Topic> checkSubscribed(Topic topic, int added, int limit) {
+        if (added == 0 && subscriptions.list(Optional.of(topic.id())).isEmpty()) {
+            return ResultOrError.of(topic);
+        }
+        long partitions = (long) added * topic.partitionCount()
+                + subscriptions.list(Optional.empty()).stream()
+                        .filter(each -> !each.isReplay())
+                        .flatMap(each -> (each.topicId().equals(topic.id())
+                                        ? Optional.of(topic)
+                                        : live(each.topic(), each.topicId()))
+                                .stream())
+                        .mapToLong(Topic::partitionCount)
+                        .sum();
+        return partitions <= limit
+                ? ResultOrError.of(topic)
+                : ResultOrError.failure(
+                        KafkaError.POLICY_VIOLATION,
+                        "All subscriptions together would have " + partitions + " partitions, more than the limit of "
+                                + limit + ". An operator can raise max_subscribed_partitions, and the quota"
+                                + " \"Concurrent executions\" of AWS Lambda with it.");
+    }
+
+    private Optional<Topic> live(TopicName name, TopicId id) {
+        return topics.findByKey(name)
+                .map(TopicItem::topic)
+                .filter(topic -> topic.id().equals(id) && !topic.deleting());
     }
 
     /**
@@ -133,7 +174,8 @@ final class PartitionCreator {
     private void subscribe(Topic current, Topic grown) {
         for (Subscription subscription : subscriptions.list(Optional.of(current.id()))) {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
-                subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
+                subscriptions.createCursor(
+                        subscription, grown.partition(i), () -> SubscriptionCursor.first(subscription, 0));
                 if (!subscription.paused()) {
                     // A failed earlier attempt may have left a paused cursor here. Resuming the subscription changes
                     // only the cursors of visible partitions, so resume this cursor now.
@@ -179,10 +221,7 @@ final class PartitionCreator {
      * these heads.
      */
     private void deleteHeadsOfDeletedTopic(Topic before, Topic grown) {
-        Optional<Topic> now = topics.findByKey(before.name())
-                .map(TopicItem::topic)
-                .filter(topic -> topic.id().equals(before.id()) && !topic.deleting());
-        if (now.isEmpty()) {
+        if (live(before.name(), before.id()).isEmpty()) {
             for (int i = before.partitionCount(); i < grown.partitionCount(); i++) {
                 items.delete(PartitionHead.key(grown.partition(i)), List.of());
             }

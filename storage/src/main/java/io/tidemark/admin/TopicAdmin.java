@@ -125,6 +125,16 @@ public final class TopicAdmin {
         return answer;
     }
 
+    /** Makes {@link #grow} refuse more partitions than all subscriptions together may have. */
+    public void limitSubscribedPartitions(int limit) {
+        growth.maxSubscribedPartitions = limit;
+    }
+
+    /** Returns POLICY_VIOLATION if one more subscription to this topic would pass the limit. */
+    public ResultOrError<Topic> checkSubscribedPartitions(Topic topic, int limit) {
+        return growth.checkSubscribed(topic, 1, limit);
+    }
+
     /**
      * Forces every {@link #grow} call in progress for this topic to retry. Call this after storing a subscription.
      *

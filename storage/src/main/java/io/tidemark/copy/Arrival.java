@@ -41,7 +41,8 @@ final class Arrival {
                                         old.settings(),
                                         old.deadLetters(),
                                         true,
-                                        old.incarnationId())
+                                        old.incarnationId(),
+                                        old.replay())
                                 .encode());
             }
             case "V#" -> {
@@ -71,10 +72,10 @@ final class Arrival {
     /** Returns the command that starts again what {@link #of} has stopped. */
     static Optional<LogCopy.NextCommand> nextCommand(ItemWithKey entry) {
         return switch (kindOf(entry.key())) {
-            // A redrive is resumed with its subscription.
+            // A redrive or a replay is resumed with its subscription.
             case "V" ->
                 Optional.of(Subscription.decode(entry.key(), entry.item()))
-                        .filter(old -> !old.isRedrive())
+                        .filter(old -> !old.isRedrive() && !old.isReplay())
                         .map(old -> new LogCopy.NextCommand(
                                 List.of(
                                         "subscriptions",

@@ -43,6 +43,9 @@ record DeliveryRetryPolicy(Subscription subscription) {
             Duration.ofMinutes(8),
             WAITING_PAUSE);
 
+    /** Ends before the next check of each minute, or the one after it. */
+    private static final Duration OWN_FAILURE_PAUSE = Duration.ofSeconds(30);
+
     /** From this refusal in a row on, each halves the batch. The function may meet a rate limit in the middle of it. */
     private static final int HALVING_REFUSAL = 3;
 
@@ -111,12 +114,18 @@ record DeliveryRetryPolicy(Subscription subscription) {
         return cursor.at(next).with(State.ACTIVE, new Attempts(batchSize, 0, 0, Instant.EPOCH, 0, ""));
     }
 
-    /**
-     * Plans when to retry a delivery that failed because the subscriber's function was unavailable. Returns the
-     * delivery progress with the retry time set. The caller must store it.
-     */
-    SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
-        return afterRefusal(cursor, answer, cursor.attempts().batchSize(), now);
+    /** Plans the next try after a failure that is not the fault of the function. It is always equally soon. */
+    static SubscriptionCursor afterOwnFailure(SubscriptionCursor cursor, String error, Instant now) {
+        Attempts before = cursor.attempts();
+        return cursor.with(
+                cursor.state(),
+                new Attempts(
+                        before.batchSize(),
+                        before.tries(),
+                        before.refusals(),
+                        now.plus(OWN_FAILURE_PAUSE),
+                        before.deadInARow(),
+                        shortened(error)));
     }
 
     private static SubscriptionCursor afterRefusal(

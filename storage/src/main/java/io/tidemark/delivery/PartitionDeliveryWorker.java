@@ -20,6 +20,7 @@ import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.HeldBatches;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredRecord;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
@@ -58,6 +59,7 @@ final class PartitionDeliveryWorker {
 
     private static final Duration STORE_RETRY = Duration.ofSeconds(1);
 
+    private static final int QUICK_RETRIES = 3;
     private static final int FETCH_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDeliveryWorker.class);
@@ -160,6 +162,7 @@ final class PartitionDeliveryWorker {
         private final KeptRecords kept = new KeptRecords(recordMemory);
         private Subscription subscription;
         private DeliveryRetryPolicy rules;
+        private int ownFailures;
         private Optional<HeldBatches> ahead = Optional.empty();
 
         /** The last stable offset at the time of the last fetch. */
@@ -235,6 +238,7 @@ final class PartitionDeliveryWorker {
             Instant notBefore = cursor.attempts().notBefore();
             if (cursor.state() == State.PAUSED
                     || notBefore.isAfter(now.plus(MAX_PAUSE))
+                    || cursor.next() >= cursor.until().orElse(Long.MAX_VALUE)
                     || deadline.hasPassed(environment.clock())) {
                 return releaseLease(cursor);
             }
@@ -289,10 +293,13 @@ final class PartitionDeliveryWorker {
                 ahead = Optional.of(ahead.get().split(from, reserved.growIfFree(FETCH_BYTES)));
                 reserved.shrinkTo(ahead.get().sizeBytes());
             }
-            List<String> patterns = subscription.settings().filters();
-            ResultOrError<RecordFilter> filter = patterns.isEmpty()
-                    ? ResultOrError.of(RecordFilter.ALL)
-                    : reader.filters().compile(patterns);
+            ResultOrError<RecordFilter> filter = reader.filters()
+                    .of(
+                            subscription.settings().filters(),
+                            subscription
+                                    .replay()
+                                    .map(replay -> replay.selection().conditions())
+                                    .orElse(""));
             if (filter instanceof ResultOrError.Failure<RecordFilter> refused) {
                 return tryLater(cursor, refused.details().message());
             }
@@ -317,15 +324,22 @@ final class PartitionDeliveryWorker {
                     unpacked = unpack(name, cursor, filter, forRecords);
                 } catch (StoreUnavailableException e) {
                     return tryLater(cursor, "cannot read a schema: " + e.kind().advice());
+                } catch (RecordFilter.UndecidedException e) {
+                    return tryLater(cursor, String.valueOf(e.getMessage()));
                 }
                 // The wait for memory can take too long. The next round then stops the delivery.
                 return unpacked.isPresent() ? deliver(cursor, unpacked.get()) : Optional.of(cursor);
             }
         }
 
-        /** Pauses after a failure that is not the fault of the function. */
+        /** Pauses after a failure that is not the fault of the function. A new one is first tried again a few times. */
         private Optional<SubscriptionCursor> tryLater(SubscriptionCursor cursor, String error) {
-            return save(cursor, rules.afterRefusal(cursor, new Answer.Unavailable(error, false), now()), true);
+            SubscriptionCursor later = DeliveryRetryPolicy.afterOwnFailure(cursor, error, now());
+            if (later.attempts().lastError().equals(cursor.attempts().lastError()) || ++ownFailures > QUICK_RETRIES) {
+                return save(cursor, later, true);
+            }
+            environment.sleeper().sleep(STORE_RETRY);
+            return subscriptions.cursor(id);
         }
 
         /** Returns the next records; empty after the deadline. A small batch can become a large event. */
@@ -343,8 +357,7 @@ final class PartitionDeliveryWorker {
                     fetchedStable,
                     reader.decoders().get(),
                     filter,
-                    letter -> subscription.isRedrive()
-                            && DeadLetterTopics.isOfDeletedTopic(letter, partition.topic(), source)));
+                    this::isLeftOut));
             Optional<RecordsToDeliver> next = Optional.of(records.get());
             // A call that needed all the memory would wait for ever while small calls overlap.
             long sizeBytes = Math.min(next.get().sizeBytes(), HeapShare.DELIVERED_RECORDS.bytes() / 2);
@@ -355,6 +368,15 @@ final class PartitionDeliveryWorker {
             next = Optional.empty();
             forRecords.renew(sizeBytes);
             return deadline.hasPassed(environment.clock()) ? next : Optional.of(records.get());
+        }
+
+        private boolean isLeftOut(StoredRecord record) {
+            return subscription
+                    .replay()
+                    .map(Subscription.Replay::selection)
+                    .map(range -> record.timestampMs() < range.fromMs() || record.timestampMs() >= range.toMs())
+                    .orElseGet(() -> subscription.isRedrive()
+                            && DeadLetterTopics.isOfDeletedTopic(record, partition.topic(), source));
         }
 
         private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor, RecordsToDeliver next) {
@@ -424,7 +446,8 @@ final class PartitionDeliveryWorker {
                     .cachedOrRead(id.partition())
                     .map(seen -> seen.head().offsets().dropped())
                     .orElse(DroppedOffsets.NONE)
-                    .keptBetween(cursor.next(), logStart);
+                    .keptBetween(
+                            cursor.next(), Math.min(logStart, cursor.until().orElse(logStart)));
             LOG.warn(
                     "records were deleted before they were delivered, topic={} partition={} subscription={} offsets={}",
                     subscription.topic(),
@@ -481,6 +504,7 @@ final class PartitionDeliveryWorker {
                             "cannot store a dead letter: " + refused.details().message());
                 }
             }
+            ownFailures = 0;
             return save(leased, after, after.next() < sent.stable());
         }
 

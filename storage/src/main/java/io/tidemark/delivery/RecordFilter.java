@@ -24,6 +24,31 @@ public interface RecordFilter {
 
         /** Returns the filter, or an error that says which pattern is wrong. */
         ResultOrError<RecordFilter> compile(List<String> patterns);
+
+        /** Returns the filter for the conditions of a replay. */
+        default ResultOrError<RecordFilter> compile(String conditions) {
+            return NONE.compile(List.of());
+        }
+
+        /** Returns the filter for the records that meet both. Each may be empty. */
+        default ResultOrError<RecordFilter> of(List<String> patterns, String conditions) {
+            ResultOrError<RecordFilter> own = patterns.isEmpty() ? ResultOrError.of(ALL) : compile(patterns);
+            return conditions.isEmpty()
+                    ? own
+                    : own.then(second -> compile(conditions).map(first -> record -> {
+                        Verdict verdict = first.test(record);
+                        return verdict == Verdict.MATCHES ? second.test(record) : verdict;
+                    }));
+        }
+    }
+
+    /** A filter cannot judge a record without the user. Delivery waits, and shows the message. */
+    final class UndecidedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public UndecidedException(String message) {
+            super(message);
+        }
     }
 
     /** @param record has the JSON of each part that can be decoded */

@@ -5,8 +5,11 @@ import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.RecordFilter.Verdict;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.record.Bytes;
 import io.tidemark.record.HeldBatches;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.TopicPartition;
@@ -86,6 +89,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
     /** Collects records until the invocation payload is full. */
     private static final class Collector implements StoredBatch.RecordSink {
         private final boolean restoresSource;
+        private final Optional<Replay> replay;
         private final boolean sendsJson;
         private final UnaryOperator<DeliveredRecord> decoder;
         private final RecordFilter filter;
@@ -109,6 +113,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
                 long next,
                 int limit) {
             this.restoresSource = subscription.isRedrive();
+            this.replay = subscription.replay();
             this.sendsJson = subscription.settings().decodes();
             this.decoder =
                     sendsJson || !subscription.settings().filters().isEmpty() ? decoder : UnaryOperator.identity();
@@ -134,9 +139,12 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             if (record.offset() < next) {
                 return true;
             }
+            if (isLeftOut.test(record)) {
+                return goOnAfter(record);
+            }
             DeliveredRecord stored = delivered(record);
             DeliveredRecord decoded = decoder.apply(stored);
-            Verdict verdict = isLeftOut.test(record) ? Verdict.PASSED_OVER : filter.test(decoded);
+            Verdict verdict = filter.test(decoded);
             if (verdict == Verdict.PASSED_OVER) {
                 return goOnAfter(record);
             }
@@ -181,7 +189,8 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         }
 
         private boolean takeUnlessPassedOver(StoredRecord tooLarge, boolean hasNoContent) {
-            if (hasNoContent) {
+            // A replay needs only the timestamp to leave a record out.
+            if (hasNoContent && !(replay.isPresent() && isLeftOut.test(tooLarge))) {
                 return takeTooLarge(delivered(DeadLetterTopics.withoutContent(tooLarge)));
             }
             DeliveredRecord stored = delivered(tooLarge);
@@ -201,7 +210,16 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             return false;
         }
 
-        private DeliveredRecord delivered(StoredRecord record) {
+        /** Replaces a mark that the record has, for example because a handler has passed its headers on. */
+        private static StoredRecord marked(StoredRecord record, long mark) {
+            List<RecordHeader> headers = new ArrayList<>(record.headers());
+            headers.removeIf(header -> header.name().equals(Replay.HEADER));
+            headers.add(new RecordHeader(Replay.HEADER, Optional.of(Bytes.utf8(Long.toString(mark)))));
+            return new StoredRecord(record.offset(), record.timestampMs(), record.key(), record.value(), headers);
+        }
+
+        private DeliveredRecord delivered(StoredRecord stored) {
+            StoredRecord record = replay.map(own -> marked(stored, own.mark())).orElse(stored);
             DeliveredRecord delivered = new DeliveredRecord(
                     partition, record.offset(), batch.orElseThrow().timestampType(), record);
             return restoresSource ? DeadLetterTopics.restored(delivered) : delivered;

@@ -3,6 +3,7 @@ package io.tidemark.delivery;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -11,11 +12,13 @@ import io.tidemark.subscription.RedriveStore;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -29,7 +32,8 @@ public final class SubscriptionCreator {
     static final int MAX_BATCH_SIZE = 10_000;
     static final int MAX_TRIES = 100;
 
-    private static final int PARALLEL = 32;
+    static final int PARALLEL = 32;
+    private static final long CLOCK_ERROR_MS = 60_000;
     private static final int DEFAULT_BATCH_SIZE = 100;
     private static final int DEFAULT_TRIES = 5;
 
@@ -83,6 +87,9 @@ public final class SubscriptionCreator {
     private ResultOrError<Subscription> put(
             SubscriptionRequest request, SubscriptionName name, Topic topic, int maxPartitions, boolean startsPaused) {
         Optional<Subscription> existing = store.find(topic.id(), name);
+        if (existing.filter(Subscription::isReplay).isPresent()) {
+            return refused(name + " is a replay, which has the settings of its subscription. Change that one.");
+        }
         long start = request.start()
                 .orElseGet(() -> existing.map(found -> found.settings().start()).orElse(Settings.LATEST));
         if (existing.filter(found -> found.settings().start() != start).isPresent()) {
@@ -92,7 +99,10 @@ public final class SubscriptionCreator {
         Settings settings = settings(request, start);
         return checked(settings)
                 .then(this::checkFilters)
-                .then(valid -> existing.isPresent() ? ResultOrError.of(valid) : checkTotal(valid, topic, maxPartitions))
+                .then(valid -> existing.isPresent()
+                        ? ResultOrError.of(topic)
+                        : checkStart(start, environment.clock())
+                                .then(past -> topics.checkSubscribedPartitions(topic, maxPartitions)))
                 .then(valid -> deadLetterTopic(request, name))
                 .then(letters -> complete(
                         existing,
@@ -107,7 +117,7 @@ public final class SubscriptionCreator {
                                         .orElseGet(() -> environment.random().nextLong())),
                         topic))
                 .map(stored -> {
-                    store.updateRedriveOf(stored);
+                    store.updateFollowersOf(stored);
                     return stored;
                 });
     }
@@ -145,29 +155,12 @@ public final class SubscriptionCreator {
                 : filters.compile(settings.filters()).map(valid -> settings);
     }
 
-    /**
-     * Rejects a new subscription if the total number of subscribed partitions would exceed the limit. Each subscribed
-     * partition can keep one Lambda invocation busy. Without a limit, slow subscribers could use up the account's
-     * Lambda concurrency quota.
-     */
-    private ResultOrError<Settings> checkTotal(Settings settings, Topic topic, int maxPartitions) {
-        long partitions = topic.partitionCount();
-        for (Subscription other : store.list(Optional.empty())) {
-            partitions += partitionCount(other.topicId());
-        }
-        return partitions <= maxPartitions
-                ? ResultOrError.of(settings)
-                : ResultOrError.failure(
-                        KafkaError.POLICY_VIOLATION,
-                        "All subscriptions together would have " + partitions + " partitions, more than the limit of "
-                                + maxPartitions + ". An operator can raise max_subscribed_partitions, and the quota"
-                                + " \"Concurrent executions\" of AWS Lambda with it.");
-    }
-
-    private int partitionCount(TopicId id) {
-        return topics.find(id) instanceof ResultOrError.Success<Topic> topic
-                ? topic.value().partitionCount()
-                : 0;
+    /** Refuses a start in the future, because a new subscription or queue would get the records before it too. */
+    public static ResultOrError<Long> checkStart(long start, Clock clock) {
+        return start <= clock.millis() + CLOCK_ERROR_MS
+                ? ResultOrError.of(start)
+                : refused("The start " + Instant.ofEpochMilli(start) + " is in the future, but delivery would begin"
+                        + " at once. Choose latest or an earlier time.");
     }
 
     private ResultOrError<Optional<TopicName>> deadLetterTopic(SubscriptionRequest request, SubscriptionName name) {
@@ -194,6 +187,17 @@ public final class SubscriptionCreator {
      * starts delivery.
      */
     ResultOrError<Subscription> complete(Optional<Subscription> existing, Subscription wanted, Topic topic) {
+        return complete(
+                existing,
+                wanted,
+                topic,
+                partition -> SubscriptionCursor.first(
+                        wanted,
+                        startFinder.find(topic, partition, wanted.settings().start())));
+    }
+
+    ResultOrError<Subscription> complete(
+            Optional<Subscription> existing, Subscription wanted, Topic topic, IntFunction<SubscriptionCursor> first) {
         Optional<Subscription> saved =
                 existing.equals(Optional.of(wanted)) ? existing : save(wanted, existing.isEmpty());
         if (saved.isEmpty()) {
@@ -210,8 +214,7 @@ public final class SubscriptionCreator {
                     partition -> store.createCursor(stored, current.partition(partition), () -> {
                         // With all its cursors, a subscription looks complete. So the head gets its flag first.
                         store.wake(current.partition(partition));
-                        return startFinder.find(
-                                current, partition, stored.settings().start());
+                        return first.apply(partition);
                     }));
             wakeAll(current);
             return stored;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -50,9 +51,11 @@ record SubscriptionDeliveryStarter(
      * Works like {@link #wake(List, Consumer)} for partitions that may not have changed. A partition or cursor that fails
      * does not stop the others; the next check tries it again.
      *
+     * @param replayIds the subscriptions whose records are old on purpose
      * @return the highest age of a record at which a cursor stands that is not paused; empty if one has failed
      */
-    Optional<Duration> check(List<PartitionId> partitions, Consumer<SubscriptionAndPartition> start) {
+    Optional<Duration> check(
+            List<PartitionId> partitions, Set<Long> replayIds, Consumer<SubscriptionAndPartition> start) {
         Function<PartitionId, Optional<PartitionHead>> headOf = readHeads(partitions);
         List<Optional<Duration>> lags =
                 ParallelTaskRunner.map(environment.executor(), PARALLEL, partitions, partition -> {
@@ -60,7 +63,12 @@ record SubscriptionDeliveryStarter(
                         List<SubscriptionCursor> behind = new ArrayList<>();
                         return headOf.apply(partition)
                                 .filter(head -> wake(partition, head, start, behind::add))
-                                .map(head -> highestLag(partition, head, behind));
+                                .map(head -> highestLag(
+                                        partition,
+                                        head,
+                                        behind.stream()
+                                                .filter(cursor -> !replayIds.contains(cursor.subscription()))
+                                                .toList()));
                     } catch (RuntimeException e) {
                         LOG.warn(
                                 "cannot check for undelivered records, partition={} reason={}",
@@ -102,8 +110,7 @@ record SubscriptionDeliveryStarter(
 
     /** A running delivery holds a lease, which must expire first. After a failed call, its pause must end too. */
     private static boolean isBusy(SubscriptionCursor cursor, Instant now) {
-        return cursor.lease().filter(lease -> lease.end().isAfter(now)).isPresent()
-                || cursor.attempts().notBefore().isAfter(now);
+        return cursor.isLeased(now) || cursor.attempts().notBefore().isAfter(now);
     }
 
     private Duration highestLag(PartitionId partition, PartitionHead head, List<SubscriptionCursor> behind) {

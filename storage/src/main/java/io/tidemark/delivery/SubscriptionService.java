@@ -4,6 +4,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.concurrent.JoinedTasks;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
@@ -12,10 +13,12 @@ import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.log.EndOfRecordsFinder;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionFetcher;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.range.TimeRangeService;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -34,6 +37,7 @@ import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -59,6 +64,8 @@ public final class SubscriptionService {
     private final SubscriptionStore store;
     private final SubscriptionStartOffsetLookup startFinder;
     private final SubscriptionCreator creation;
+    private final ReplayStarter replays;
+    private final RecordFilter.Compiler filters;
     private final PartitionDeliveryWorker delivery;
     private final SubscriptionDeliveryStarter starter;
     private final PartitionReader reader;
@@ -90,6 +97,13 @@ public final class SubscriptionService {
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartOffsetLookup(log.listOffsets());
         this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, filters, environment);
+        this.replays = new ReplayStarter(
+                store,
+                creation,
+                startFinder,
+                new TimeRangeService(log.partitions(), log.reader(), environment),
+                environment);
+        this.filters = filters;
         this.delivery = new PartitionDeliveryWorker(
                 store,
                 deadLetters,
@@ -156,15 +170,26 @@ public final class SubscriptionService {
 
     private SubscriptionStatus status(Topic topic, Subscription subscription) {
         Map<Integer, SubscriptionStatus.Progress> partitions = new ConcurrentSkipListMap<>();
-        creation.forEachPartition(topic, number -> {
-            PartitionId partition = topic.partition(number);
-            store.cursor(new SubscriptionAndPartition(partition, subscription.name()))
-                    .flatMap(cursor -> reader.read(
-                            partition,
-                            snapshot -> progress(new TopicPartition(topic.name(), number), cursor, snapshot)))
-                    .ifPresent(progress -> partitions.put(number, progress));
-        });
+        creation.forEachPartition(
+                topic,
+                number -> read(subscription, number, (progress, log) -> progress)
+                        .or(() -> subscription.replay().map(any -> SubscriptionStatus.Progress.unstarted(number)))
+                        .ifPresent(found -> partitions.put(number, found)));
         return new SubscriptionStatus(subscription, List.copyOf(partitions.values()));
+    }
+
+    private <T> Optional<T> read(
+            Subscription subscription,
+            int number,
+            BiFunction<SubscriptionStatus.Progress, PartitionHead.Offsets, T> result) {
+        PartitionId partition = new PartitionId(subscription.topicId(), number);
+        return store.cursor(new SubscriptionAndPartition(partition, subscription.name()))
+                .filter(cursor -> cursor.subscription() == subscription.incarnationId())
+                .flatMap(cursor -> reader.read(
+                        partition,
+                        snapshot -> result.apply(
+                                progress(new TopicPartition(subscription.topic(), number), cursor, snapshot),
+                                snapshot.head().offsets())));
     }
 
     private SubscriptionStatus.Progress progress(
@@ -177,9 +202,7 @@ public final class SubscriptionService {
         Instant now = environment.clock().instant();
         Optional<Duration> behind = lag > 0 ? SubscriptionDeliveryStarter.lag(cursor, snapshot, now) : Optional.empty();
         // Deleted offsets count as skipped before a delivery has stored that, unless a running call can have them.
-        boolean isRunning =
-                cursor.lease().filter(held -> held.end().isAfter(now)).isPresent();
-        long deleted = cursor.next() < end && !isRunning ? dropped.keptBetween(cursor.next(), next) : 0;
+        long deleted = cursor.isLeased(now) ? 0 : dropped.keptBetween(cursor.next(), Math.min(next, end));
         Totals totals =
                 new Totals(cursor.totals().skipped() + deleted, cursor.totals().deadLetters());
         return new SubscriptionStatus.Progress(partition.partition(), cursor.with(totals), lag, behind);
@@ -190,18 +213,55 @@ public final class SubscriptionService {
      * milliseconds.
      */
     public ResultOrError<Subscription> seekToTime(TopicName topic, String name, long timestampMs) {
+        return seekToTime(topic, name, timestampMs, effects -> true);
+    }
+
+    /** @param isWanted sees the effect first, and says whether the subscription moves. It skips at most that. */
+    public ResultOrError<Subscription> seekToTime(
+            TopicName topic, String name, long timestampMs, Predicate<List<SeekEffect>> isWanted) {
         return topics.describe(topic)
-                .then(found -> find(found, name).map(subscription -> {
+                .then(found -> findToSeek(found, name).map(subscription -> {
+                    Map<Integer, SeekEffect> effects = new ConcurrentSkipListMap<>();
                     creation.forEachPartition(found, partition -> {
                         long offset = startFinder.find(found, partition, timestampMs);
-                        store.changeCursor(
-                                subscription,
-                                found.partition(partition),
-                                cursor -> cleared(cursor).at(offset));
+                        read(
+                                        subscription,
+                                        partition,
+                                        (now, log) -> SeekEffect.of(
+                                                partition,
+                                                Optional.of(now.cursor().next()),
+                                                Math.max(log.low(), now.cursor().next()),
+                                                now.lag(),
+                                                offset,
+                                                log.dropped()))
+                                .ifPresent(effect -> effects.put(partition, effect));
                     });
-                    creation.wakeAll(found);
+                    if (isWanted.test(List.copyOf(effects.values()))) {
+                        creation.forEachPartition(
+                                found,
+                                partition -> Optional.ofNullable(effects.get(partition))
+                                        .ifPresent(effect -> move(
+                                                subscription, found.partition(partition), effect.offset(), false)));
+                    }
                     return subscription;
                 }));
+    }
+
+    private ResultOrError<Subscription> findToSeek(Topic topic, String name) {
+        return find(topic, name)
+                .then(found -> found.isReplay()
+                        ? SubscriptionCreator.refused("A replay cannot be moved. Delete it, and start another one.")
+                        : ResultOrError.of(found));
+    }
+
+    private void move(Subscription subscription, PartitionId partition, long offset, boolean isForwardOnly) {
+        store.changeCursor(
+                subscription,
+                partition,
+                cursor -> isForwardOnly && cursor.next() > offset
+                        ? cursor
+                        : cleared(cursor).at(offset));
+        store.wake(partition);
     }
 
     /**
@@ -216,7 +276,7 @@ public final class SubscriptionService {
     public ResultOrError<Subscription> seekToOffset(
             TopicName topic, String name, int partition, long offset, boolean isForwardOnly) {
         return topics.describe(topic)
-                .then(found -> find(found, name).then(subscription -> {
+                .then(found -> findToSeek(found, name).then(subscription -> {
                     if (!found.hasPartition(partition)) {
                         return ResultOrError.failure(
                                 KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
@@ -230,18 +290,12 @@ public final class SubscriptionService {
                                 "Offset " + offset + " is out of range: the log start offset is " + first
                                         + " and the end offset is " + end + ".");
                     }
-                    store.changeCursor(
-                            subscription,
-                            found.partition(partition),
-                            cursor -> isForwardOnly && cursor.next() > offset
-                                    ? cursor
-                                    : cleared(cursor).at(offset));
-                    store.wake(found.partition(partition));
+                    move(subscription, found.partition(partition), offset, isForwardOnly);
                     return ResultOrError.of(subscription);
                 }));
     }
 
-    /** Pauses a subscription and its redrive. Does not interrupt a running invocation of its function. */
+    /** Pauses a subscription, its redrive and its replay. Does not interrupt a running invocation of its function. */
     public ResultOrError<Subscription> pause(TopicName topic, String name) {
         return change(
                 topic,
@@ -250,7 +304,21 @@ public final class SubscriptionService {
                 cursor -> cursor.with(State.PAUSED, cleared(cursor).attempts()));
     }
 
-    /** Resumes a subscription and its redrive, if they are paused, or back off after a failed invocation. */
+    /** Returns whether a call of a subscription, its redrive or its replay may be running. A call holds a lease until it ends. */
+    public boolean isCalling(Subscription subscription) {
+        Instant now = environment.clock().instant();
+        List<SubscriptionAndPartition> cursors = Stream.concat(
+                        Stream.of(subscription), store.followersOf(subscription).stream())
+                .flatMap(each ->
+                        partitionsOf(each).map(partition -> new SubscriptionAndPartition(partition, each.name())))
+                .toList();
+        return ParallelTaskRunner.map(environment.executor(), SubscriptionCreator.PARALLEL, cursors, store::cursor)
+                .stream()
+                .flatMap(Optional::stream)
+                .anyMatch(cursor -> cursor.isLeased(now));
+    }
+
+    /** Resumes a subscription, its redrive and its replay, if they are paused, or back off after a failed invocation. */
     public ResultOrError<Subscription> resume(TopicName topic, String name) {
         return change(
                 topic,
@@ -273,9 +341,9 @@ public final class SubscriptionService {
                             if (!paused) {
                                 creation.wakeAll(current);
                             }
-                            store.redriveOf(changed)
-                                    .ifPresent(redrive -> change(
-                                            redrive.topic(), redrive.name().value(), paused, change));
+                            store.followersOf(changed)
+                                    .forEach(follower -> change(
+                                            follower.topic(), follower.name().value(), paused, change));
                             return changed;
                         })));
     }
@@ -288,7 +356,7 @@ public final class SubscriptionService {
         return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);
     }
 
-    /** Deletes a subscription with its redrive, but keeps the topic with its dead letters. */
+    /** Deletes a subscription with its redrive and its replay, but keeps the topic with its dead letters. */
     public ResultOrError<Subscription> delete(TopicName topic, String name) {
         return topics.describe(topic).then(found -> SubscriptionName.parse(name).then(valid -> delete(found, valid)));
     }
@@ -299,8 +367,9 @@ public final class SubscriptionService {
         subscription.ifPresent(store::delete);
         creation.forEachPartition(
                 topic,
-                partition ->
-                        store.deleteCursorIfOrphan(new SubscriptionAndPartition(topic.partition(partition), name)));
+                partition -> Stream.concat(Stream.of(name), Replay.nameFor(name).stream())
+                        .forEach(each -> store.deleteCursorIfOrphan(
+                                new SubscriptionAndPartition(topic.partition(partition), each))));
         return subscription.map(ResultOrError::of).orElseGet(() -> missing(topic, name.value()));
     }
 
@@ -335,6 +404,24 @@ public final class SubscriptionService {
                         redrive.name().value(),
                         false,
                         cursor -> cursor.with(State.ACTIVE, Attempts.NONE).endingAt(end)));
+    }
+
+    /**
+     * Sends the selected records to the function of a subscription again, also while it is paused. The subscription
+     * itself does not move.
+     *
+     * @return the second subscription, which delivers them
+     */
+    public ResultOrError<SubscriptionStatus> replay(TopicName topic, String name, Replay.Selection wanted) {
+        return filters.of(List.of(), wanted.conditions())
+                .then(valid -> topics.describe(topic))
+                .then(found -> find(found, name)
+                        .then(owner -> replays.start(
+                                found,
+                                owner,
+                                wanted,
+                                last -> status(found, last).isDone()))
+                        .map(replay -> status(found, replay)));
     }
 
     /**
@@ -381,12 +468,14 @@ public final class SubscriptionService {
 
     private Optional<Duration> checkAll(Consumer<SubscriptionAndPartition> start) {
         Set<PartitionId> partitions = new LinkedHashSet<>();
+        Set<Long> replayIds = new HashSet<>();
         boolean isComplete = store.forEachSubscription(subscription -> {
+            subscription.replay().ifPresent(any -> replayIds.add(subscription.incarnationId()));
             if (!store.deleteIfOrphan(subscription) && !subscription.paused()) {
                 partitionsOf(subscription).forEach(partitions::add);
             }
         });
-        return starter.check(List.copyOf(partitions), start).filter(lag -> isComplete);
+        return starter.check(List.copyOf(partitions), replayIds, start).filter(lag -> isComplete);
     }
 
     private Stream<PartitionId> partitionsOf(Subscription subscription) {
@@ -402,7 +491,7 @@ public final class SubscriptionService {
      * <p>It measures the lag from the stored positions, so it also sees a subscription whose
      * deliveries do not run at all.
      *
-     * @return the highest age of the next record, among all subscriptions that are not paused; empty if a
+     * @return the highest age of the next record, among all subscriptions that are no replay and not paused; empty if a
      *     subscription, a topic or a partition could not be checked
      */
     public Optional<Duration> wakeDueAndMeasureLag(Consumer<SubscriptionAndPartition> start) {

@@ -4,7 +4,9 @@ import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.layout.SubscriptionCursor.Totals;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,13 +26,24 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
 
         private static final Duration LASTING_DELAY = Duration.ofMinutes(1);
 
+        /** Stands for the missing cursor of a replay, so that it does not look done. */
+        static Progress unstarted(int partition) {
+            Attempts why = new Attempts(0, 0, 0, Instant.EPOCH, 0, "the replay has not started. Repeat its request");
+            SubscriptionCursor none = new SubscriptionCursor(
+                    0, 0, State.WAITING, Optional.empty(), why, new Totals(0, 0), Optional.empty(), 0);
+            return new Progress(partition, none, 0, Optional.empty());
+        }
+
         /**
          * Returns the state of the cursor, but WAITING if errors hold records back for more than a moment. That is not
          * stored, because a stored WAITING means that the record has used all its tries.
          */
         public State state() {
             Attempts attempts = cursor.attempts();
-            boolean lasts = attempts.tries() + attempts.refusals() >= LASTING_FAILURES
+            int failures = attempts.tries() + attempts.refusals();
+            // A wait without a failure of the function follows several failures of the stores.
+            boolean lasts = failures >= LASTING_FAILURES
+                    || (failures == 0 && attempts.notBefore().isAfter(Instant.EPOCH))
                     || behind.filter(age -> age.compareTo(LASTING_DELAY) >= 0).isPresent();
             boolean isHeldBack = lag > 0 && !attempts.lastError().isEmpty() && lasts;
             return cursor.state() == State.ACTIVE && isHeldBack ? State.WAITING : cursor.state();
@@ -39,6 +52,14 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
 
     public SubscriptionStatus {
         partitions = List.copyOf(partitions);
+    }
+
+    /** Returns whether this is a replay that has no record left. */
+    public boolean isDone() {
+        return subscription.isReplay()
+                && partitions.stream()
+                        .allMatch(
+                                each -> each.lag() == 0 && each.cursor().until().isPresent());
     }
 
     /**

@@ -57,6 +57,10 @@ public record QueueFunction(
             return leasedUntilMs > nowMs;
         }
 
+        public boolean isCalling(long nowMs) {
+            return isLeased(nowMs) || earlierCalls(nowMs) > 0;
+        }
+
         public int earlierCalls(long nowMs) {
             return earlier.stream()
                     .filter(calls -> calls.untilMs() > nowMs)

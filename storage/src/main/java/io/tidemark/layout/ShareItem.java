@@ -85,6 +85,11 @@ public record ShareItem(
         return ItemCondition.equal(EPOCH, ItemValue.of(epoch));
     }
 
+    /** Returns the condition that nobody has got the record at this offset. */
+    public static ItemCondition notPastCondition(long offset) {
+        return ItemCondition.atMost(NEXT, offset);
+    }
+
     public Optional<Lease> lease(LeaseToken token) {
         return Optional.ofNullable(leases.get(token));
     }

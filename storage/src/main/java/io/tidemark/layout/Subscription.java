@@ -1,5 +1,6 @@
 package io.tidemark.layout;
 
+import io.tidemark.record.ResultOrError;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -20,6 +21,7 @@ import java.util.Optional;
  *
  * <p>The subscription's DynamoDB item has the partition key {@code V} and the sort key {@code <topic id>#<name>}.
  * While it has filters, it has a version that earlier releases refuse, because they would deliver every record.
+ * So has a replay, which they would deliver without its mark.
  *
  * @param deadLetters the topic for records that the function cannot handle. If there is none, such a record blocks the
  *     delivery of its partition.
@@ -33,7 +35,8 @@ public record Subscription(
         Settings settings,
         Optional<TopicName> deadLetters,
         boolean paused,
-        long incarnationId) {
+        long incarnationId,
+        Optional<Replay> replay) {
     private static final String PARTITION_KEY = "V";
     private static final String SEPARATOR = "#";
     private static final String LOWEST = "!";
@@ -49,7 +52,48 @@ public record Subscription(
     private static final AttributePath PAUSED = AttributePath.of("paused");
     private static final AttributePath FILTERS = AttributePath.of("filters");
     private static final AttributePath BATCH_WINDOW = AttributePath.of("window");
+    private static final String REPLAY = "replay";
+    private static final String TO = "to";
+    private static final String CONDITIONS = "where";
     private static final long VERSION_WITH_FILTERS = 5;
+    private static final long VERSION_OF_REPLAY = 6;
+
+    /** Creates a subscription that is no replay. */
+    public Subscription(
+            TopicName topic,
+            TopicId topicId,
+            SubscriptionName name,
+            Settings settings,
+            Optional<TopicName> deadLetters,
+            boolean paused,
+            long incarnationId) {
+        this(topic, topicId, name, settings, deadLetters, paused, incarnationId, Optional.empty());
+    }
+
+    /**
+     * What makes a subscription the replay of another one, its <em>owner</em>. Only their names connect the two.
+     *
+     * @param mark when the replay was started, in epoch milliseconds. Each of its records has this in a header.
+     */
+    public record Replay(long mark, Selection selection) {
+        public static final String HEADER = "tidemark-replay";
+
+        private static final String SUFFIX = "-replay";
+
+        /** The records with {@code fromMs <= timestamp < toMs} that meet these parameters of a read, in JSON or empty. */
+        public record Selection(long fromMs, long toMs, String conditions) {}
+
+        /** Returns empty if the name would be too long. */
+        public static Optional<SubscriptionName> nameFor(SubscriptionName owner) {
+            return SubscriptionName.parse(owner + SUFFIX) instanceof ResultOrError.Success<SubscriptionName> name
+                    ? Optional.of(name.value())
+                    : Optional.empty();
+        }
+
+        public static SubscriptionName ownerOf(SubscriptionName replay) {
+            return new SubscriptionName(replay.value().replaceFirst(SUFFIX + "$", ""));
+        }
+    }
 
     /**
      * What a user chooses for a subscription.
@@ -111,10 +155,35 @@ public record Subscription(
         return deadLetters.equals(Optional.of(topic));
     }
 
+    public boolean isReplay() {
+        return replay.isPresent();
+    }
+
+    /** Returns the replay that has the settings of this subscription. It is not paused. Stores nothing. */
+    public Subscription replayWith(Replay wanted, long replayId) {
+        Settings own = new Settings(
+                settings.function(),
+                wanted.selection().fromMs(),
+                settings.batchSize(),
+                settings.tries(),
+                settings.decodes(),
+                settings.filters(),
+                Duration.ZERO);
+        return new Subscription(
+                topic,
+                topicId,
+                Replay.nameFor(name).orElseThrow(),
+                own,
+                deadLetters,
+                false,
+                replayId,
+                Optional.of(wanted));
+    }
+
     /** Returns conditions that fail if the subscription was deleted, even if a new one has the same name. */
     public List<ItemCondition> sameSubscriptionConditions() {
         return List.of(
-                ItemCondition.atMost(ItemFormatVersion.PATH, VERSION_WITH_FILTERS),
+                ItemCondition.atMost(ItemFormatVersion.PATH, VERSION_OF_REPLAY),
                 ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
     }
 
@@ -138,6 +207,9 @@ public record Subscription(
     }
 
     private long version() {
+        if (isReplay()) {
+            return VERSION_OF_REPLAY;
+        }
         return settings.filters().isEmpty() ? ItemFormatVersion.CURRENT : VERSION_WITH_FILTERS;
     }
 
@@ -173,12 +245,17 @@ public record Subscription(
         if (!settings.batchWindow().isZero()) {
             item.set(BATCH_WINDOW, ItemValue.of(settings.batchWindow().toMillis()));
         }
+        replay.ifPresent(own -> item.set(REPLAY, ItemValue.of(own.mark()))
+                .set(TO, ItemValue.of(own.selection().toMs()))
+                .set(CONDITIONS, ItemValue.of(own.selection().conditions())));
         return item.build();
     }
 
     public static Subscription decode(ItemKey key, Item item) {
-        AttributeReader attributes =
-                ItemFormatVersion.read("subscription " + key.sortKey(), item, VERSION_WITH_FILTERS);
+        AttributeReader attributes = ItemFormatVersion.read("subscription " + key.sortKey(), item, VERSION_OF_REPLAY);
+        boolean isReplay = attributes.version() == VERSION_OF_REPLAY;
+        boolean hasFilters = attributes.version() == VERSION_WITH_FILTERS
+                || (isReplay && item.attribute(FILTERS.attribute()).isPresent());
         return new Subscription(
                 new TopicName(attributes.text(TOPIC)),
                 TopicId.parse(key.sortKey().split(SEPARATOR, 2)[0]),
@@ -189,14 +266,21 @@ public record Subscription(
                         Math.toIntExact(attributes.number(BATCH_SIZE)),
                         Math.toIntExact(attributes.number(TRIES)),
                         item.attribute(DECODES.attribute()).isPresent(),
-                        attributes.version() == VERSION_WITH_FILTERS ? filters(attributes) : List.of(),
+                        hasFilters ? filters(attributes) : List.of(),
                         item.attribute(BATCH_WINDOW.attribute())
                                 .map(present -> Duration.ofMillis(attributes.number(BATCH_WINDOW)))
                                 .orElse(Duration.ZERO)),
                 item.attribute(DEAD_LETTERS.attribute())
                         .map(present -> new TopicName(attributes.text(DEAD_LETTERS.attribute()))),
                 attributes.number(PAUSED) != 0,
-                attributes.number(INCARNATION_ID));
+                attributes.number(INCARNATION_ID),
+                isReplay ? Optional.of(replay(attributes)) : Optional.empty());
+    }
+
+    private static Replay replay(AttributeReader attributes) {
+        return new Replay(
+                attributes.number(REPLAY),
+                new Replay.Selection(attributes.number(START), attributes.number(TO), attributes.text(CONDITIONS)));
     }
 
     private static List<String> filters(AttributeReader attributes) {

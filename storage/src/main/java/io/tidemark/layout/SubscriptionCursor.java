@@ -108,7 +108,7 @@ public record SubscriptionCursor(
      *
      * <p>A subscription that redelivers failed records ({@link Subscription#isRedrive}) must deliver nothing until a
      * user asks for it. So its end offset ({@link #until}) starts at {@code next}. Each redrive request raises the end
-     * offset.
+     * offset. A replay begins that way too, so it sends nothing from a partition that is added later.
      *
      * @param next the offset at which delivery starts
      */
@@ -120,7 +120,7 @@ public record SubscriptionCursor(
                 Optional.empty(),
                 Attempts.NONE,
                 new Totals(0, 0),
-                subscription.isRedrive() ? Optional.of(next) : Optional.empty(),
+                subscription.isRedrive() || subscription.isReplay() ? Optional.of(next) : Optional.empty(),
                 0);
     }
 
@@ -142,10 +142,14 @@ public record SubscriptionCursor(
 
     /**
      * Returns the offset at which delivery stops (exclusive). This is the last stable offset, or {@link #until} if that
-     * is lower. {@code until} is set only while failed records (dead letters) are delivered again.
+     * is lower. {@code until} is set only for a redrive or a replay.
      */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));
+    }
+
+    public boolean isLeased(Instant now) {
+        return lease.filter(held -> held.end().isAfter(now)).isPresent();
     }
 
     /** Returns whether a delivery worker other than {@code holder} has a lease that has not expired. */

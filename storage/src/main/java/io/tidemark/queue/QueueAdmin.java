@@ -2,6 +2,8 @@ package io.tidemark.queue;
 
 import io.tidemark.admin.GroupStore;
 import io.tidemark.delivery.DeadLetterTopics;
+import io.tidemark.delivery.SeekEffect;
+import io.tidemark.delivery.SubscriptionCreator;
 import io.tidemark.group.Group;
 import io.tidemark.group.GroupConfig;
 import io.tidemark.group.GroupConfigKey;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +71,12 @@ public final class QueueAdmin {
 
     /** @param isNew false if the queue existed before */
     public record Created(QueueStatus status, boolean isNew) {}
+
+    private enum Mode {
+        EXACT,
+        DELETED_IS_START,
+        FORWARD_ONLY
+    }
 
     QueueAdmin(
             QueueService.LogAccess log,
@@ -142,7 +151,8 @@ public final class QueueAdmin {
         GroupConfig config = group.config();
         long chosen =
                 start.orElseGet(() -> config.queueStart(environment.clock().instant()));
-        return config.altered(config.notSetAmong(defaults))
+        return SubscriptionCreator.checkStart(chosen, environment.clock())
+                .then(past -> config.altered(config.notSetAmong(defaults)))
                 .map(group::withConfig)
                 .then(configured ->
                         configured.withQueue(new QueueEntry(topic.id(), topic.name(), queueId, chosen, false)));
@@ -191,11 +201,15 @@ public final class QueueAdmin {
         return queues.withFresh(name, List.of(), queue -> ResultOrError.of(status(queue)));
     }
 
-    private QueueStatus status(OpenQueue queue) {
+    private Stream<SharedPartition> partitions(OpenQueue queue) {
         ShareItem ofAddedPartition = ShareItem.startingAt(0, queue.entry().queueId(), 0, 0);
-        List<QueueStatus.Partition> partitions = shares.read(queue, queue.partitions()).stream()
+        return shares.read(queue, queue.partitions()).stream()
                 .map(stored -> stored.shared()
-                        .orElseGet(() -> new SharedPartition(queue, stored.number(), stored.head(), ofAddedPartition)))
+                        .orElseGet(() -> new SharedPartition(queue, stored.number(), stored.head(), ofAddedPartition)));
+    }
+
+    private QueueStatus status(OpenQueue queue) {
+        List<QueueStatus.Partition> partitions = partitions(queue)
                 .map(each -> QueueStatus.Partition.of(
                         each.number(),
                         each.head().offsets(),
@@ -237,29 +251,30 @@ public final class QueueAdmin {
      * @param start as in {@link QueueEntry#start}
      */
     public ResultOrError<QueueStatus> seek(QueueName name, long start) {
+        return seek(name, start, effects -> true);
+    }
+
+    /** @param isWanted sees the effect first, and says whether the queue moves */
+    public ResultOrError<QueueStatus> seek(QueueName name, long start, Predicate<List<SeekEffect>> isWanted) {
         return queues.withFresh(
                 name,
                 List.of(),
-                queue -> queues.offsetsAt(queue, queue.partitions(), start).map(offsets -> restart(queue, offsets)));
+                queue -> queues.offsetsAt(queue, queue.partitions(), start).map(offsets -> {
+                    List<SeekEffect> effects = partitions(queue)
+                            .map(each -> each.effectOfSeek(Objects.requireNonNull(offsets.get(each.number()))))
+                            .toList();
+                    return isWanted.test(effects) ? restart(queue, offsets, /* isForwardOnly= */ false) : status(queue);
+                }));
     }
 
     /** Moves one partition to an offset from its log start to its end. Ends the locks of that partition. */
     public ResultOrError<QueueStatus> seek(QueueName name, int partition, long offset) {
-        return seek(name, Map.of(partition, offset), /* allowsDeleted= */ false);
+        return seek(name, Map.of(partition, offset), Mode.EXACT);
     }
 
     /** Works like {@link #seek(QueueName, int, long)}, but changes nothing if a worker has got the record at the offset. */
     public ResultOrError<QueueStatus> skipTo(QueueName name, int partition, long offset) {
-        return queues.withFresh(
-                name,
-                List.of(partition),
-                queue -> shares.read(queue, List.of(partition))
-                                .get(0)
-                                .shared()
-                                .filter(found -> found.share().next() > offset)
-                                .isPresent()
-                        ? ResultOrError.of(status(queue))
-                        : seek(name, partition, offset));
+        return seek(name, Map.of(partition, offset), Mode.FORWARD_ONLY);
     }
 
     /**
@@ -267,17 +282,16 @@ public final class QueueAdmin {
      * offset that is already deleted stands for the log start.
      */
     public ResultOrError<QueueStatus> startAt(QueueName name, Map<Integer, Long> offsets) {
-        return create(name, Optional.empty(), List.of())
-                .then(created -> seek(name, offsets, /* allowsDeleted= */ true));
+        return create(name, Optional.empty(), List.of()).then(created -> seek(name, offsets, Mode.DELETED_IS_START));
     }
 
-    private ResultOrError<QueueStatus> seek(QueueName name, Map<Integer, Long> offsets, boolean allowsDeleted) {
+    private ResultOrError<QueueStatus> seek(QueueName name, Map<Integer, Long> offsets, Mode mode) {
         return queues.withFresh(name, offsets.keySet(), queue -> {
             Map<Integer, Long> starts = new HashMap<>();
             for (ShareStore.Stored stored : shares.read(queue, List.copyOf(offsets.keySet()))) {
                 PartitionHead.Offsets log = stored.head().offsets();
                 long offset = Objects.requireNonNull(offsets.get(stored.number()));
-                if ((offset < log.low() && !allowsDeleted) || offset > log.high()) {
+                if ((offset < log.low() && mode == Mode.EXACT) || offset > log.high()) {
                     return ResultOrError.failure(
                             KafkaError.OFFSET_OUT_OF_RANGE,
                             "Offset " + offset + " is out of range: the log start offset is " + log.low()
@@ -285,12 +299,12 @@ public final class QueueAdmin {
                 }
                 starts.put(stored.number(), Math.max(offset, log.low()));
             }
-            return ResultOrError.of(restart(queue, starts));
+            return ResultOrError.of(restart(queue, starts, mode == Mode.FORWARD_ONLY));
         });
     }
 
-    private QueueStatus restart(OpenQueue queue, Map<Integer, Long> offsets) {
-        queues.restart(queue, offsets);
+    private QueueStatus restart(OpenQueue queue, Map<Integer, Long> offsets, boolean isForwardOnly) {
+        queues.restart(queue, offsets, isForwardOnly);
         work.forget(queue);
         cache.forget(queue);
         return status(queue);

@@ -133,7 +133,7 @@ final class QueueFinder {
                 .toList();
         List<Integer> numbers = missing.stream().map(Stored::number).toList();
         return offsetsAt(queue, numbers, queue.entry().start()).then(offsets -> {
-            if (!currentEntry(queue).ready() && !replaceAll(missing, offsets)) {
+            if (!currentEntry(queue).ready() && !replaceAll(missing, offsets, /* isForwardOnly= */ false)) {
                 // The winner may be a late write of a deleted queue, so look again.
                 requireShareItems(queue, numbers);
             }
@@ -165,7 +165,7 @@ final class QueueFinder {
         int number = stored.number();
         return stored.shared().orElseGet(() -> {
             currentEntry(queue);
-            shares.replace(stored, 0);
+            shares.replace(stored, 0, /* isForwardOnly= */ false);
             return shares.read(queue, List.of(number))
                     .get(0)
                     .shared()
@@ -178,20 +178,20 @@ final class QueueFinder {
      *
      * @throws StaleQueueException if somebody else has replaced one of the items meanwhile
      */
-    void restart(OpenQueue queue, Map<Integer, Long> offsets) {
+    void restart(OpenQueue queue, Map<Integer, Long> offsets, boolean isForwardOnly) {
         List<Stored> stored = shares.read(queue, List.copyOf(offsets.keySet()));
         currentEntry(queue);
-        if (!replaceAll(stored, offsets)) {
+        if (!replaceAll(stored, offsets, isForwardOnly)) {
             throw new StaleQueueException("a share item was replaced during a seek");
         }
     }
 
-    private boolean replaceAll(List<Stored> stored, Map<Integer, Long> offsets) {
+    private boolean replaceAll(List<Stored> stored, Map<Integer, Long> offsets, boolean isForwardOnly) {
         return !ParallelTaskRunner.map(
                         executor,
                         WRITES_AT_ONCE,
                         stored,
-                        each -> shares.replace(each, Objects.requireNonNull(offsets.get(each.number()))))
+                        each -> shares.replace(each, Objects.requireNonNull(offsets.get(each.number())), isForwardOnly))
                 .contains(false);
     }
 

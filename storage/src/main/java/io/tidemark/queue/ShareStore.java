@@ -184,14 +184,20 @@ final class ShareStore {
     /**
      * Replaces the share item with one that begins at {@code next}. Returns false if somebody else has replaced it since
      * it was read. Read the group after the item: only that shows that the item is not of a newer queue.
+     *
+     * @param isForwardOnly whether the item stays if a worker has got the record at {@code next}
      */
-    boolean replace(Stored stored, long next) {
+    boolean replace(Stored stored, long next, boolean isForwardOnly) {
         ShareItem item = ShareItem.startingAt(
                 next, stored.queue().entry().queueId(), environment.random().nextLong(), clock.millis());
         ItemCondition unchanged =
                 stored.anyShare().map(ShareItem::sameEpochCondition).orElseGet(ItemFormatVersion::absentCondition);
-        return items.put(stored.queue().shareKey(stored.number()), item.encode(), List.of(unchanged))
-                instanceof ConditionalWriteResult.Applied;
+        boolean mayHavePassed = isForwardOnly && stored.shared().isPresent();
+        List<ItemCondition> conditions =
+                mayHavePassed ? List.of(unchanged, ShareItem.notPastCondition(next)) : List.of(unchanged);
+        return (mayHavePassed && stored.anyShare().orElseThrow().next() > next)
+                || items.put(stored.queue().shareKey(stored.number()), item.encode(), conditions)
+                        instanceof ConditionalWriteResult.Applied;
     }
 
     /** Deletes the share item, unless it is already that of a newer queue. */

@@ -3,6 +3,7 @@ package io.tidemark.subscription;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.partition.ParallelTaskRunner;
@@ -32,10 +33,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,11 +132,12 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Deletes a subscription with its redrive. Call {@link #deleteCursor} for each partition afterwards. The redrive
-     * goes first, so that a caller who repeats the call after a crash still finds the subscription.
+     * Deletes a subscription with its redrive and its replay. Call {@link #deleteCursor} for each partition afterwards.
+     * These two go first, so that a caller who repeats the call after a crash still finds the subscription.
      */
     public void delete(Subscription subscription) {
         redrives.deleteOf(subscription.topic(), subscription.name());
+        replayOf(subscription).ifPresent(this::delete);
         items.delete(subscription.key(), subscription.sameSubscriptionConditions());
     }
 
@@ -157,30 +160,47 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Deletes a redrive whose owner is gone, and returns whether it did. A request for a redrive can create one while
-     * the owner is being deleted, and earlier releases left them behind.
+     * Deletes a redrive or a replay whose owner is gone, and returns whether it did. A request can create one while the
+     * owner is being deleted, and earlier releases left redrives behind.
      */
     public boolean deleteIfOrphan(Subscription subscription) {
-        boolean isOrphan =
-                subscription.isRedrive() && redrives.ownerOf(subscription).isEmpty();
+        boolean isOrphan = isOrphan(subscription);
         // A copy may still bring the owner. It may also have ended just now.
-        if (isOrphan
-                && !UnfinishedCopy.isIn(items)
-                && redrives.ownerOf(subscription).isEmpty()) {
-            redrives.delete(subscription.topicId());
+        if (isOrphan && !UnfinishedCopy.isIn(items) && isOrphan(subscription)) {
+            if (subscription.isReplay()) {
+                delete(subscription);
+            } else {
+                redrives.delete(subscription.topicId());
+            }
         }
         return isOrphan;
     }
 
-    public Optional<Subscription> redriveOf(Subscription owner) {
-        return redrives.of(owner.topic(), owner.name());
+    private boolean isOrphan(Subscription follower) {
+        return follower.isReplay()
+                ? find(follower.topicId(), Replay.ownerOf(follower.name())).isEmpty()
+                : follower.isRedrive() && redrives.ownerOf(follower).isEmpty();
     }
 
-    /** Gives the redrive of a subscription, if there is one, the function and the settings that it has now. */
-    public void updateRedriveOf(Subscription owner) {
-        redriveOf(owner).ifPresent(redrive -> {
-            Subscription wanted =
-                    RedriveStore.redrive(owner, redrive.topic(), redrive.topicId(), redrive.incarnationId());
+    /** Returns the redrive and the replay of a subscription, as far as it has them. */
+    public List<Subscription> followersOf(Subscription owner) {
+        return Stream.concat(redrives.of(owner.topic(), owner.name()).stream(), replayOf(owner).stream())
+                .toList();
+    }
+
+    private Optional<Subscription> replayOf(Subscription owner) {
+        return Replay.nameFor(owner.name())
+                .flatMap(name -> find(owner.topicId(), name))
+                .filter(Subscription::isReplay);
+    }
+
+    /** Gives the redrive and the replay of a subscription the function and the settings that it has now. */
+    public void updateFollowersOf(Subscription owner) {
+        followersOf(owner).forEach(follower -> {
+            Subscription wanted = follower.replay()
+                    .map(replay -> owner.replayWith(replay, follower.incarnationId()))
+                    .orElseGet(() -> RedriveStore.redrive(
+                            owner, follower.topic(), follower.topicId(), follower.incarnationId()));
             update(wanted, wanted.settingsUpdate());
         });
     }
@@ -204,15 +224,14 @@ public final class SubscriptionStore {
      * Stores a subscription's first delivery position (cursor) in a partition, unless it already has one. Replaces the
      * cursor of a deleted subscription that had the same name.
      *
-     * @param startOffset returns the offset at which delivery begins; called only if the cursor is missing
+     * @param first is called only if the cursor is missing
      */
-    public void createCursor(Subscription subscription, PartitionId partition, LongSupplier startOffset) {
+    public void createCursor(Subscription subscription, PartitionId partition, Supplier<SubscriptionCursor> first) {
         SubscriptionAndPartition id = new SubscriptionAndPartition(partition, subscription.name());
         untilDone(
                 id,
                 current -> isOf(subscription, current)
-                        || replace(id, current, SubscriptionCursor.first(subscription, startOffset.getAsLong()))
-                                instanceof ConditionalWriteResult.Applied);
+                        || replace(id, current, first.get()) instanceof ConditionalWriteResult.Applied);
     }
 
     /** Resumes delivery in one partition, if it is paused there. */

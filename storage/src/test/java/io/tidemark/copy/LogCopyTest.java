@@ -757,6 +757,8 @@ final class LogCopyTest {
                     subscriptions.resume(first.topic(), first.name().value()));
             TestEnvironment.value(
                     subscriptions.redrive(first.topic(), first.name().value()));
+            TestEnvironment.value(subscriptions.replay(
+                    first.topic(), first.name().value(), new Subscription.Replay.Selection(0, Long.MAX_VALUE, "")));
             LogCopy.Stores from = new LogCopy.Stores(stored.objects(), stored.items(), "");
             copy(from, StoreInterceptor.NONE, 100);
             Map<ItemKey, Item> undisturbed = logOf(target);

@@ -46,6 +46,9 @@ final class DeliveryEnvironment {
     /** The record values that the subscriber's function has received: one list per call, in order. */
     final List<List<String>> calls = new ArrayList<>();
 
+    /** All records that the function has received, in order. */
+    final List<DeliveredRecord> received = new ArrayList<>();
+
     /** The start time of each call to the subscriber's function, in order. */
     final List<Instant> times = new ArrayList<>();
 
@@ -196,6 +199,7 @@ final class DeliveryEnvironment {
                 .map(delivered -> delivered.record().value().map(Bytes::utf8).orElse("(tombstone)"))
                 .toList();
         calls.add(values);
+        received.addAll(records);
         times.add(log.now());
         return function.apply(values);
     }

@@ -3,6 +3,7 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.Lease;
@@ -131,6 +132,16 @@ final class SubscriptionTest {
 
         assertThat(new StoredItemExample(filtered.key(), filtered.encode())).isEqualTo(golden);
         assertThat(Subscription.decode(golden.key(), golden.item())).isEqualTo(filtered);
+    }
+
+    @Test
+    void replayMatchesGoldenFile() {
+        StoredItemExample golden = StoredItemExample.read(6, "subscription-replay.txt");
+        Replay.Selection selection = new Replay.Selection(1_000, 2_000, "{\"where\":\"city=Oslo\"}");
+        Subscription replay = with(List.of("{\"key\":[\"k\"]}")).replayWith(new Replay(3_000, selection), 4_712);
+
+        assertThat(new StoredItemExample(replay.key(), replay.encode())).isEqualTo(golden);
+        assertThat(Subscription.decode(golden.key(), golden.item())).isEqualTo(replay);
     }
 
     /** Earlier releases read a subscription only if it has version 2. */

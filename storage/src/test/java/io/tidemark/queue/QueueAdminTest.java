@@ -194,6 +194,18 @@ final class QueueAdminTest {
     }
 
     @Test
+    void forwardSeekChangesNothingIfAWorkerPassesTheOffsetJustBeforeItsWrite() {
+        log.created().append(0, 5);
+        List<Received> passed = new ArrayList<>();
+        log.faults.beforeFirst(StoreCall::isWrite, () -> passed.add(log.receive(4)));
+
+        value(log.admin.skipTo(QUEUE, 0, 2));
+
+        assertThat(log.acknowledge(say(ACCEPT, passed.get(0)))).containsExactly(APPLIED);
+        assertThat(offsets(log.receive(5))).containsExactly(4L);
+    }
+
+    @Test
     void seekOutsideTheLogIsRefused() {
         log.created().append(0, 5);
         log.env.deleteBefore(TopicEnvironment.partition(0), 2);

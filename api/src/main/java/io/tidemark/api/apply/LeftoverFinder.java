@@ -77,6 +77,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
     private Stream<String> subscriptions(Entry topic) {
         Set<String> declared = topic.map("subscriptions").keySet();
         return api.list(topic.path() + "/subscriptions").stream()
+                .filter(subscription -> !subscription.has("replay"))
                 .map(subscription -> subscription.path("subscription_name").asText())
                 .filter(name -> !name.equals("redrive") && !declared.contains(name))
                 .map("subscription "::concat);

@@ -69,6 +69,7 @@ public final class QueueFunctionJson {
                 .put("batch_size", settings.batchSize())
                 .put("decode", settings.decodes())
                 .put("state", state(function, lostCalls.isPresent(), nowMs))
+                .put("is_calling", function.runs().isCalling(nowMs))
                 .put("last_error", sight == Sight.HOST ? null : error.orElse(null))
                 .put(
                         "last_error_time",
@@ -90,6 +91,6 @@ public final class QueueFunctionJson {
                 || function.pause().untilMs() > nowMs) {
             return "WAITING";
         }
-        return function.runs().isLeased(nowMs) || function.runs().earlierCalls(nowMs) > 0 ? "RUNNING" : "IDLE";
+        return function.runs().isCalling(nowMs) ? "RUNNING" : "IDLE";
     }
 }

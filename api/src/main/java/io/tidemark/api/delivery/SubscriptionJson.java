@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
@@ -14,6 +16,7 @@ import io.tidemark.delivery.SubscriptionCreator;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.State;
@@ -33,6 +36,9 @@ public final class SubscriptionJson {
             "Nothing to send: there is no new dead letter, and a redrive sends each letter only once.";
 
     private static final int MAX_FUNCTION_LENGTH = 500;
+    private static final String DONE = "DONE";
+    private static final int MAX_REPLAY_CHARS = 16_384;
+    private static final long NO_END_MS = Instant.parse("9999-12-31T23:59:59Z").toEpochMilli();
 
     private final String clusterId;
     private final UnaryOperator<String> shown;
@@ -71,6 +77,25 @@ public final class SubscriptionJson {
                         .toList(),
                 Duration.ofMillis(body.number("batch_window_ms", Integer.MIN_VALUE, Integer.MAX_VALUE)
                         .orElse(0L)));
+    }
+
+    static Replay.Selection readReplay(String text) {
+        JsonNode json = StrictJsonMapper.read(text);
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body",
+                json,
+                List.of("from", "to", "key", "where", "where_ignore_case", "filters", "decimal_mark"));
+        QueryParameters fields = QueryParameters.ofFields(body.texts("", "filters"));
+        long fromMs = TimestampParser.required(fields, "from");
+        long toMs = TimestampParser.optional(fields, "to").orElse(NO_END_MS);
+        if (toMs <= fromMs) {
+            throw body.invalid("to", "is the first time that is left out, so it must be after from");
+        }
+        if (text.length() > MAX_REPLAY_CHARS) {
+            throw HttpErrorException.badRequest("The body has more than " + MAX_REPLAY_CHARS + " characters.");
+        }
+        JsonNode conditions = ((ObjectNode) json).remove(List.of("from", "to"));
+        return new Replay.Selection(fromMs, toMs, conditions.isEmpty() ? "" : pattern(body, conditions));
     }
 
     /** Reads {@link #START_PAUSED} of a body that is known to be valid. */
@@ -130,12 +155,26 @@ public final class SubscriptionJson {
                 .put("batch_window_ms", settings.batchWindow().toMillis());
         json.putArray("filters")
                 .addAll(settings.filters().stream().map(StrictJsonMapper::read).toList());
-        json.put("state", status.state().name());
-        if (status.state() == State.WAITING) {
+        subscription
+                .replay()
+                .ifPresent(replay -> json.putObject("replay")
+                        .put(
+                                "subscription_name",
+                                Replay.ownerOf(subscription.name()).value())
+                        .put("mark", replay.mark())
+                        .put("from", replay.selection().fromMs())
+                        .put(
+                                "to",
+                                replay.selection().toMs() == NO_END_MS
+                                        ? null
+                                        : replay.selection().toMs())
+                        .put("conditions", replay.selection().conditions()));
+        json.put("state", status.isDone() ? DONE : status.state().name());
+        if (status.state() == State.WAITING && !status.isDone()) {
             json.put("reason", reason(status));
         }
         ArrayNode partitions = json.putArray("partitions");
-        status.partitions().forEach(progress -> put(partitions.addObject(), progress));
+        status.partitions().forEach(progress -> put(partitions.addObject(), progress, status.isDone()));
         return json;
     }
 
@@ -156,9 +195,9 @@ public final class SubscriptionJson {
         return start == Settings.LATEST ? "latest" : Instant.ofEpochMilli(start).toString();
     }
 
-    private void put(ObjectNode json, SubscriptionStatus.Progress progress) {
+    private void put(ObjectNode json, SubscriptionStatus.Progress progress, boolean isDone) {
         json.put("partition_id", progress.partition())
-                .put("state", progress.state().name())
+                .put("state", isDone ? DONE : progress.state().name())
                 .put("next_offset", progress.cursor().next())
                 .put("lag", progress.lag())
                 .put("lag_seconds", progress.behind().map(Duration::toSeconds).orElse(0L))

@@ -1,5 +1,6 @@
 package io.tidemark.api.delivery;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -10,9 +11,11 @@ import io.tidemark.api.json.SeekRequest;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,14 +38,24 @@ public final class SubscriptionRoutes {
 
     public Map<String, RouteHandler> byId() {
         return Map.of(
-                "listSubscriptions", this::list,
-                "getSubscription", this::get,
-                "putSubscription", this::put,
-                "deleteSubscription", this::delete,
-                "seekSubscription", this::seek,
-                "pauseSubscription", this::pause,
-                "resumeSubscription", this::resume,
-                "redriveSubscription", this::redrive);
+                "listSubscriptions",
+                this::list,
+                "getSubscription",
+                this::get,
+                "putSubscription",
+                this::put,
+                "deleteSubscription",
+                this::delete,
+                "seekSubscription",
+                this::seek,
+                "pauseSubscription",
+                this::pause,
+                "resumeSubscription",
+                this::resume,
+                "redriveSubscription",
+                this::redrive,
+                "replaySubscription",
+                this::replay);
     }
 
     private ApiReply list(ApiRequest request) {
@@ -58,7 +71,15 @@ public final class SubscriptionRoutes {
     }
 
     private ApiReply reply(int status, ApiRequest request) {
-        return ApiReply.json(status, json(request).subscription(HttpErrorConverter.valueOf(describe(request))));
+        return ApiReply.json(status, described(request));
+    }
+
+    private ObjectNode described(ApiRequest request) {
+        SubscriptionStatus status = HttpErrorConverter.valueOf(describe(request));
+        ObjectNode json = json(request).subscription(status);
+        return status.subscription().paused()
+                ? json.put("is_calling", subscriptions.isCalling(status.subscription()))
+                : json;
     }
 
     /** Only those who may choose the URL see all of it. */
@@ -90,16 +111,17 @@ public final class SubscriptionRoutes {
 
     private ApiReply seek(ApiRequest request) {
         SeekRequest seek = SeekRequest.read(request.text());
-        request.describeChange(seek.logged());
+        seek.report().log(request, seek.logged());
         ResultOrError<Subscription> moved = seek.timestampMs().isPresent()
                 ? subscriptions.seekToTime(
                         request.topic(),
                         request.variable(NAME),
-                        seek.timestampMs().get())
+                        seek.timestampMs().get(),
+                        seek.report()::approves)
                 : subscriptions.seekToOffset(
                         request.topic(), request.variable(NAME), seek.partition(), seek.offset(), seek.isForwardOnly());
         HttpErrorConverter.valueOf(moved);
-        return reply(200, request);
+        return ApiReply.json(200, seek.report().addTo(described(request)));
     }
 
     private ApiReply pause(ApiRequest request) {
@@ -110,6 +132,19 @@ public final class SubscriptionRoutes {
     private ApiReply resume(ApiRequest request) {
         HttpErrorConverter.valueOf(subscriptions.resume(request.topic(), request.variable(NAME)));
         return reply(200, request);
+    }
+
+    private ApiReply replay(ApiRequest request) {
+        Replay.Selection wanted = SubscriptionJson.readReplay(request.text());
+        request.describeChange(Change.of("from", Instant.ofEpochMilli(wanted.fromMs()))
+                .with("to", Instant.ofEpochMilli(wanted.toMs())));
+        SubscriptionStatus replay =
+                HttpErrorConverter.valueOf(subscriptions.replay(request.topic(), request.variable(NAME), wanted));
+        boolean isEmpty = replay.partitions().stream()
+                .allMatch(each -> each.cursor().until().equals(Optional.of(0L)));
+        return ApiReply.json(200, json(request).subscription(replay))
+                .withWarning(
+                        Optional.of("Nothing to send: the range has no record.").filter(any -> isEmpty));
     }
 
     private ApiReply redrive(ApiRequest request) {

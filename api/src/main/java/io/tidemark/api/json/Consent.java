@@ -1,7 +1,14 @@
 package io.tidemark.api.json;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.record.ErrorName;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -10,7 +17,11 @@ import java.util.stream.Collectors;
 public enum Consent {
     LOWER_RETENTION,
     OTHER_CLEANUP_POLICY,
-    MORE_PARTITIONS;
+    MORE_PARTITIONS,
+    SKIP_RECORDS;
+
+    /** Why a change needs a consent. */
+    public record Need(Consent consent, String reason) {}
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);
@@ -29,5 +40,17 @@ public enum Consent {
                                                 .map(Consent::word)
                                                 .collect(Collectors.joining(", ", "can only have ", "")))))
                         .collect(Collectors.toSet()));
+    }
+
+    /** Returns the error for a request that lacks these consents. */
+    public static HttpErrorException refusal(List<Need> open) {
+        ArrayNode json = StrictJsonMapper.object().arrayNode();
+        open.forEach(
+                need -> json.addObject().put("allow", need.consent().word()).put("reason", need.reason()));
+        String message = open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To agree, add "
+                + open.stream().map(need -> need.consent().word()).distinct().collect(Collectors.joining(" and "))
+                + " to the list allow.";
+        Map<String, ?> fields = Map.of("error_name", ErrorName.CONSENT_NEEDED.name(), "needs", json);
+        return new HttpErrorException(new HttpError(40002, message, Optional.empty(), Map.of(), fields));
     }
 }

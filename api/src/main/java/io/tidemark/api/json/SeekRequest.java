@@ -12,12 +12,13 @@ import java.util.Optional;
  * @param timestampMs if present, {@code partition} and {@code offset} are ignored
  * @param isForwardOnly whether a partition stays as it is if it has passed the offset
  */
-public record SeekRequest(Optional<Long> timestampMs, int partition, long offset, boolean isForwardOnly) {
+public record SeekRequest(
+        Optional<Long> timestampMs, int partition, long offset, boolean isForwardOnly, SeekReport report) {
     public static SeekRequest read(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
-                List.of("timestamp", "partition_id", "offset", "forward_only"));
+                List.of("timestamp", "partition_id", "offset", "forward_only", "validate_only", "allow"));
         Optional<Long> timestampMs = body.text("timestamp")
                 .map(time -> TimestampParser.parse(time)
                         .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
@@ -33,13 +34,17 @@ public record SeekRequest(Optional<Long> timestampMs, int partition, long offset
             throw body.invalid("forward_only", "needs partition_id and offset");
         }
         if (timestampMs.isPresent()) {
-            return new SeekRequest(timestampMs, 0, 0, /* isForwardOnly= */ false);
+            return new SeekRequest(timestampMs, 0, 0, /* isForwardOnly= */ false, new SeekReport(body));
+        }
+        if (body.flag("validate_only").orElse(false)) {
+            throw body.invalid("validate_only", "needs timestamp");
         }
         return new SeekRequest(
                 timestampMs,
                 body.required("partition_id", partition).intValue(),
                 body.required("offset", offset),
-                isForwardOnly);
+                isForwardOnly,
+                new SeekReport(body));
     }
 
     /** Describes the seek for the change log. */

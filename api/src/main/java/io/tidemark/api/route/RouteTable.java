@@ -187,6 +187,8 @@ public final class RouteTable {
             onBothHosts("POST", SUBSCRIPTION + ":pause", ADMIN, "pauseSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":resume", ADMIN, "resumeSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription", ALTER_TOPIC_OR_CLUSTER),
+            onBothHosts("POST", SUBSCRIPTION + ":replay", ADMIN, "replaySubscription", ALTER_TOPIC_OR_CLUSTER)
+                    .body(JSON),
             onBothHosts("GET", CLUSTER + "/queues", ADMIN, "listQueues", FILTERED_BY_HANDLER)
                     .query("page_token"),
             onBothHosts("GET", QUEUE, ADMIN, "getQueue", DESCRIBE_QUEUE).query("metric", "seconds_metric"),

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Tidemark;
+import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
-import io.tidemark.api.search.EventFilter;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.store.NewStores;
@@ -73,7 +73,7 @@ public final class InMemoryApiClient implements AutoCloseable {
     public InMemoryApiClient(Tidemark tidemark, Clock clock) {
         this.tidemark = tidemark;
         HandlerDependencies service = new HandlerDependencies(tidemark, CLUSTER, clock);
-        tidemark.useFilters(EventFilter.compiler(service.schemas().lookup()));
+        tidemark.useFilters(new DeliveryFilters(service.schemas().lookup()));
         RecordSchemas.connect(tidemark, service.schemas(), clock);
         host.start(service);
     }

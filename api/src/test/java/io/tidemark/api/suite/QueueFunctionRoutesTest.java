@@ -37,9 +37,9 @@ abstract class QueueFunctionRoutesTest {
 
         assertThat(List.of(created.status(), changed.status())).containsExactly(201, 200);
         assertThat(created.json().path("function").toString().replace('"', '\''))
-                .isEqualTo(
-                        FUNCTION + ",'concurrency':10,'batch_size':10,'decode':false,'state':'IDLE','last_error':null,"
-                                + "'last_error_time':null,'redrive_lag':0}");
+                .isEqualTo(FUNCTION
+                        + ",'concurrency':10,'batch_size':10,'decode':false,'state':'IDLE','is_calling':false,'last_error':null,"
+                        + "'last_error_time':null,'redrive_lag':0}");
         assertThat(queue.status().path("function").toString())
                 .contains("\"concurrency\":100,\"batch_size\":1,\"decode\":true");
         assertThat(queue.status().path("retry_backoff_ms").asLong()).isEqualTo(10_000);

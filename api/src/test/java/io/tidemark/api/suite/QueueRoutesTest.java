@@ -278,11 +278,27 @@ abstract class QueueRoutesTest {
         ok(queue.send("PUT", "", "{'start':'earliest'}"));
         JsonNode before = queue.receive("{}");
 
-        ok(queue.send("POST", ":seek", "{'timestamp':'2000'}"));
+        ok(queue.send("POST", ":seek", "{'timestamp':'2000','allow':['skip_records']}"));
 
         assertThat(deliveries(queue.receive("{}"))).containsExactly("1#1", "2#1");
         assertThat(queue.acknowledge(entry(before, "ACCEPT"))).containsExactly("LOCK_LOST");
         assertThat(queue.status().path("held").asLong()).isEqualTo(2);
+    }
+
+    @Test
+    void seekToATimeCountsOnlyUnfinishedRecordsAsSkipped() {
+        ok(queue.send("PUT", "", "{'start':'earliest'}"));
+        queue.receive("{'limit':1}");
+        queue.acknowledge(entry(queue.receive("{}"), "ACCEPT"));
+
+        assertRefused(queue.send("POST", ":seek", "{'timestamp':'3000'}"), 400, "skips 1 record that waits");
+        JsonNode move = ok(queue.send("POST", ":seek", "{'timestamp':'3000','validate_only':true}"))
+                .at("/moves/0");
+
+        assertThat(List.of("previous_offset", "offset", "skipped", "read_again"))
+                .map(field -> move.path(field).asInt(-1))
+                .containsExactly(0, 2, 1, 1);
+        assertThat(queue.status().path("held").asLong()).isOne();
     }
 
     @Test

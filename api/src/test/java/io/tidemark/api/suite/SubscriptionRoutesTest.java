@@ -91,7 +91,9 @@ abstract class SubscriptionRoutesTest {
                         .path("lag")
                         .longValue())
                 .isEqualTo(1);
-        assertThat(api.post(SUBSCRIPTION + ":seek", "{\"timestamp\":\"2036-12-16T09:30:00Z\"}")
+        assertThat(api.post(
+                                SUBSCRIPTION + ":seek",
+                                "{\"timestamp\":\"2036-12-16T09:30:00Z\",\"allow\":[\"skip_records\"]}")
                         .json()
                         .path("partitions")
                         .path(0)
@@ -175,5 +177,82 @@ abstract class SubscriptionRoutesTest {
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.json().path("message").asText()).contains(message);
         assertThat(api.get(SUBSCRIPTION).status()).isEqualTo(404);
+    }
+
+    @Test
+    void seekToATimeReportsItsEffectAndSkipsOnlyWithConsent() {
+        put(",\"start\":\"earliest\"");
+        String later = "{\"timestamp\":\"2036-12-16\"";
+
+        JsonNode refused = api.post(SUBSCRIPTION + ":seek", later + "}").json();
+        JsonNode tried = api.post(SUBSCRIPTION + ":seek", later + ",\"validate_only\":true}")
+                .json();
+
+        assertThat(refused.path("error_name").asText()).isEqualTo("CONSENT_NEEDED");
+        assertThat(refused.at("/needs/0/allow").asText()).isEqualTo("skip_records");
+        assertThat(tried.path("moves").findValuesAsText("skipped")).containsExactly("1", "0");
+        assertThat(tried.at("/partitions/0/lag").asInt()).isOne();
+    }
+
+    @Test
+    void startThatIsAheadOnlyByTheErrorOfAClockIsTaken() {
+        assertThat(put(",\"start\":\"" + InMemoryApiClient.NOW.plusSeconds(61) + "\"")
+                        .text())
+                .contains("in the future");
+        assertThat(put(",\"start\":\"" + InMemoryApiClient.NOW.plusSeconds(60) + "\"")
+                        .status())
+                .isEqualTo(201);
+    }
+
+    @Test
+    void replayIsASecondSubscriptionThatCannotBeChangedOrMoved() {
+        put("");
+
+        JsonNode replay = api.post(SUBSCRIPTION + ":replay", "{\"from\":\"2026-01-01\",\"where\":\"city=Oslo\"}")
+                .json();
+
+        assertThat(replay).isEqualTo(api.get(SUBSCRIPTION + "-replay").json());
+        assertThat(replay.at("/replay/mark").asLong()).isEqualTo(InMemoryApiClient.NOW.toEpochMilli());
+        assertThat(replay.at("/replay/conditions").asText()).isEqualTo("{\"where\":\"city=Oslo\"}");
+        assertThat(replay.at("/partitions/0/lag").asInt()).isOne();
+        assertThat(api.post(SUBSCRIPTION + "-replay:seek", "{\"timestamp\":\"0\"}")
+                        .text())
+                .contains("cannot be moved");
+        assertThat(api.post(SUBSCRIPTION + "-replay:replay", "{\"from\":0}").text())
+                .contains("cannot have a replay");
+        assertThat(api.send("PUT", SUBSCRIPTION + "-replay", Map.of("content-type", "application/json"), FUNCTION + "}")
+                        .text())
+                .contains("is a replay");
+    }
+
+    @Test
+    void replayOfAnEmptyRangeIsDoneAndWarns() {
+        put("");
+
+        JsonNode replay =
+                api.post(SUBSCRIPTION + ":replay", "{\"from\":0,\"to\":5}").json();
+
+        assertThat(replay.path("state").asText()).isEqualTo("DONE");
+        assertThat(replay.path("warning").asText()).startsWith("Nothing to send");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {}                                 | from is missing
+        {"from":"soon"}                    | from is not a time
+        {"from":5,"to":5}                  | must be after from
+        {"from":5,"where":"Oslo"}          | is not a condition
+        {"from":5,"where":""}              | is not a condition
+        {"from":5,"filters":[{"city":[1]}]} | Filter 1 is wrong
+        {"from":5,"partition":0}           | partition
+        """)
+    void invalidReplayStoresNothing(String body, String reason) {
+        put("");
+
+        HttpAnswer answer = api.post(SUBSCRIPTION + ":replay", body);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("message").asText()).contains(reason);
+        assertThat(api.get(SUBSCRIPTION + "-replay").status()).isEqualTo(404);
     }
 }

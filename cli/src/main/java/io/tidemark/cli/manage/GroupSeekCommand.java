@@ -1,15 +1,12 @@
 package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
-import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,121 +68,56 @@ final class GroupSeekCommand implements Runnable {
             description = "only this partition")
     Optional<Integer> partition = Optional.empty();
 
-    @Option(names = "--dry-run", description = "only print where the group would be")
-    boolean dryRun;
-
     @Mixin
-    ZoneOption times;
-
-    private record Move(PartitionRange range, Optional<Long> committed, long target) {
-        /** Returns where the group would go on. A partition without a commit counts as unread. */
-        static long position(PartitionRange range, Optional<Long> committed) {
-            return range.nearest(committed.orElse(0L));
-        }
-
-        long skipped() {
-            return range.dropped().keptBetween(position(range, committed), target);
-        }
-
-        long readAgain() {
-            return range.dropped().keptBetween(target, position(range, committed));
-        }
-
-        JsonNode row() {
-            return JsonNodeFactory.instance
-                    .objectNode()
-                    .put("topic_name", range.topic())
-                    .put("partition_id", range.partition())
-                    .put("offset", target)
-                    .put("previous_offset", committed.orElse(null))
-                    .put("skipped", skipped())
-                    .put("read_again", readAgain());
-        }
-    }
+    SeekOptions seek;
 
     @Override
     public void run() {
         if (Stream.of(to, offset, by).filter(Optional::isPresent).count() != 1) {
             throw new ParameterException(spec.commandLine(), "give one of --to, --offset and --by");
         }
-        Optional<Instant> time = to.map(text -> Instant.parse(SeekTarget.of(text, times)));
+        ObjectNode body = to.map(seek::bodyFor)
+                .orElseGet(JsonNodeFactory.instance::objectNode)
+                .put("topic_name", topic);
         ApiClient api = groups.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
         offset.filter(TypedOffset::isAbsolute).ifPresent(any -> PartitionRange.requireOne(ranges, "--offset"));
-        Optional<JsonNode> lags = api.find(GroupOffsets.path(group) + "/lags");
+        Optional<JsonNode> lags = api.find(GroupsCommand.path(group) + "/lags");
         String hint = lags.isEmpty() ? api.hints().group(group) : "";
         if (lags.isEmpty() && by.isPresent()) {
             throw new CommandFailure("There is no group " + group + ". Create it with --to or --offset." + hint);
         }
-        Optional<Iterable<JsonNode>> commits = lags.map(list -> list.path("data"));
-        GroupOffsets before = new GroupOffsets(commits.orElse(List.of()));
-        Map<Integer, Long> targets = dryRun ? preview(api, ranges, before, time) : commit(api, ranges, before, time);
-        List<Move> moves = ranges.stream()
-                .map(range -> new Move(range, before.committed(range), targets.getOrDefault(range.partition(), 0L)))
-                .toList();
-        groups.listing.print(
-                moves.stream().map(Move::row).toList(),
-                "topic_name",
-                "partition_id",
-                "offset",
-                "previous_offset",
-                "skipped",
-                "read_again");
-        String skipped =
-                PartitionRange.count(moves.stream().mapToLong(Move::skipped).sum());
-        String again =
-                PartitionRange.count(moves.stream().mapToLong(Move::readAgain).sum());
-        groups.listing.summarize(
-                dryRun
-                        ? "The group would skip " + skipped + " and read " + again + " again. Nothing was changed."
-                        : "The group skips " + skipped + " and reads " + again + " again.");
-        if (lags.isEmpty()) {
-            groups.listing.summarize(
-                    (dryRun ? "This would create" : "Created") + " the new group " + group + "." + hint);
-        }
-    }
-
-    private Map<Integer, Long> preview(
-            ApiClient api, List<PartitionRange> ranges, GroupOffsets before, Optional<Instant> time) {
-        if (api.find(GroupOffsets.path(group))
-                .filter(found -> found.path("consumer_count").asInt() > 0)
-                .isPresent()) {
-            groups.listing.summarize("The group has members. They must stop before it can move.");
-        }
-        return time.isPresent()
-                ? PartitionRange.offsetsAt(api, topic, ranges, time.get())
-                : ranges.stream()
-                        .collect(Collectors.toMap(PartitionRange::partition, range -> targetOffset(range, before)));
-    }
-
-    /** The request never names a distance, so it can be repeated if its answer is lost. */
-    private Map<Integer, Long> commit(
-            ApiClient api, List<PartitionRange> ranges, GroupOffsets before, Optional<Instant> time) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode().put("topic_name", topic);
-        if (time.isPresent()) {
-            body.put("timestamp", time.get().toString());
+        if (to.isPresent()) {
             partition.ifPresent(number -> body.put("partition_id", number));
         } else {
-            ArrayNode partitions = body.putArray("partitions");
-            ranges.forEach(range -> partitions
+            Map<Integer, Long> commits = lags.stream()
+                    .flatMap(list -> list.path("data").valueStream())
+                    .filter(lag -> lag.path("topic_name").asText().equals(topic))
+                    .collect(Collectors.toMap(
+                            lag -> lag.path("partition_id").asInt(),
+                            lag -> lag.path("current_offset").asLong()));
+            ranges.forEach(range -> body.withArray("partitions")
                     .addObject()
                     .put("partition_id", range.partition())
-                    .put("offset", targetOffset(range, before)));
+                    .put("offset", targetOffset(range, commits.getOrDefault(range.partition(), 0L))));
         }
-        return api.json(ApiCall.json("POST", GroupOffsets.path(group) + "/offsets:reset", body)
-                        .repeatable())
-                .path("data")
-                .valueStream()
-                .collect(Collectors.toMap(
-                        row -> row.path("partition_id").asInt(),
-                        row -> row.path("offset").asLong()));
+        seek.run(api, GroupsCommand.path(group) + "/offsets:reset", body, "group", groups.listing);
+        if (lags.isEmpty()) {
+            groups.listing.summarize(
+                    (seek.dryRun ? "This would create" : "Created") + " the new group " + group + "." + hint);
+        } else if (seek.dryRun
+                && api.json(ApiCall.get(GroupsCommand.path(group)))
+                                .path("consumer_count")
+                                .asInt()
+                        > 0) {
+            groups.listing.summarize("The group has members. They must stop before it can move.");
+        }
     }
 
-    private long targetOffset(PartitionRange range, GroupOffsets before) {
+    private long targetOffset(PartitionRange range, long committed) {
         if (offset.isPresent()) {
             return range.require(offset.get().between(range.start(), range.end(), range.dropped()));
         }
-        long position = Move.position(range, before.committed(range));
-        return range.nearest(position + Math.min(range.size(), by.orElseThrow()));
+        return range.nearest(range.nearest(committed) + Math.min(range.size(), by.orElseThrow()));
     }
 }

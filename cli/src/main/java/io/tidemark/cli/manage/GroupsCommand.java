@@ -1,8 +1,5 @@
 package io.tidemark.cli.manage;
 
-import static io.tidemark.cli.manage.GroupOffsets.GROUPS;
-import static io.tidemark.cli.manage.GroupOffsets.path;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
@@ -33,6 +30,8 @@ import picocli.CommandLine.Parameters;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class GroupsCommand implements Runnable {
+    private static final String GROUPS = "/consumer-groups";
+
     @Mixin
     Listing listing;
 
@@ -101,5 +100,9 @@ public final class GroupsCommand implements Runnable {
     void delete(@Parameters(paramLabel = "GROUP") String group) {
         connection.connect().bytes(ApiCall.delete(path(group)));
         listing.say("Deleted the group " + group + ".");
+    }
+
+    static String path(String group) {
+        return GROUPS + "/" + ApiCall.encode(group);
     }
 }

@@ -249,10 +249,9 @@ public final class QueuesCommand implements Runnable {
             @Mixin Name name,
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
                     String time,
-            @Mixin ZoneOption times) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode().put("timestamp", SeekTarget.of(time, times));
-        JsonNode queue = connection.connect().json(ApiCall.json("POST", name.path() + ":seek", body));
-        listing.say("Moved the queue " + name.group + ". Its lag is " + queue.path("lag") + ".");
+            @Mixin SeekOptions seek) {
+        ObjectNode body = seek.bodyFor(time);
+        seek.run(connection.connect(), name.path() + ":seek", body, "queue", listing);
     }
 
     @Command(name = "set-function", description = "let a queue call a function, or change the settings that you name")
@@ -304,21 +303,22 @@ public final class QueuesCommand implements Runnable {
         listing.say("The queue " + name.group + " calls no function any more.");
     }
 
-    @Command(description = "stop calling the function until resume; the records wait")
-    void pause(@Mixin Name name) {
-        control(name, "pause");
+    @Command(description = "stop calling the function until resume; returns when the last call has ended")
+    void pause(@Mixin Name name) throws InterruptedException {
+        ApiClient api = connection.connect();
+        Polling.untilLastCall(api, name.path(), control(api, name, "pause"), "/function", listing);
         listing.say("Paused the function of " + name.group + ".");
     }
 
     @Command(description = "call the function again, also if it waits after a refusal")
     void resume(@Mixin Name name) {
-        control(name, "resume");
+        control(connection.connect(), name, "resume");
         listing.say("Resumed the function of " + name.group + ".");
     }
 
     @Command(description = "send the dead letters of a queue to its function again")
     void redrive(@Mixin Name name) {
-        JsonNode queue = control(name, "redrive");
+        JsonNode queue = control(connection.connect(), name, "redrive");
         listing.say(
                 queue.path("warning")
                         .asText(
@@ -330,10 +330,8 @@ public final class QueuesCommand implements Runnable {
                 + queue.path("dead_letter_topic").asText() + ", whose workers would handle them again.");
     }
 
-    private JsonNode control(Name name, String action) {
-        return connection
-                .connect()
-                .json(ApiCall.json("POST", name.path() + ":" + action, JsonNodeFactory.instance.objectNode()));
+    private static JsonNode control(ApiClient api, Name name, String action) {
+        return api.json(ApiCall.json("POST", name.path() + ":" + action, JsonNodeFactory.instance.objectNode()));
     }
 
     @Command(description = "delete a queue; the records and the dead letters stay")

@@ -10,12 +10,15 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.records.ReplayOptions;
 import io.tidemark.record.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +32,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  tidemark subscriptions create orders billing --function http://127.0.0.1:9000",
             "  tidemark subscriptions configure orders billing --filters '[{\"value\":{\"type\":[\"paid\"]}}]'",
-            "  tidemark subscriptions seek orders billing --to -1h"
+            "  tidemark subscriptions replay orders billing --from 09:00 --to 10:00 --where city=Oslo --wait"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SubscriptionsCommand implements Runnable {
@@ -156,6 +159,9 @@ public final class SubscriptionsCommand implements Runnable {
                 "dead_letters",
                 "decode");
         subscription.path("filters").forEach(pattern -> listing.note("Filter: " + pattern));
+        if (subscription.has("replay")) {
+            listing.note("Replay: " + subscription.path("replay"));
+        }
         noteWhyItWaits(subscription);
         if (listing.isTable()) {
             List<JsonNode> partitions = new ArrayList<>();
@@ -209,15 +215,16 @@ public final class SubscriptionsCommand implements Runnable {
             @Mixin Name name,
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
                     String time,
-            @Mixin ZoneOption times) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode().put("timestamp", SeekTarget.of(time, times));
-        connection.connect().bytes(ApiCall.json("POST", name.path() + ":seek", body));
-        listing.say("Moved the subscription " + name.name + ".");
+            @Mixin SeekOptions seek) {
+        ObjectNode body = seek.bodyFor(time);
+        seek.run(connection.connect(), name.path() + ":seek", body, "subscription", listing);
     }
 
-    @Command(description = "stop calling the function")
-    void pause(@Mixin Name name) {
-        act(name, "pause", "Paused");
+    @Command(description = "stop calling the function; returns when the last call has ended")
+    void pause(@Mixin Name name) throws InterruptedException {
+        ApiClient api = connection.connect();
+        Polling.untilLastCall(api, name.path(), post(api, name, "pause"), "", listing);
+        listing.say("Paused the subscription " + name.name + ".");
     }
 
     @Command(description = "call the function again")
@@ -230,28 +237,77 @@ public final class SubscriptionsCommand implements Runnable {
         act(name, "redrive", "Sending the dead letters of");
     }
 
-    @Command(description = "delete a subscription and its redrive; its dead letters stay")
+    @Command(description = "send the records of a time range to the function again, while new records go on")
+    void replay(
+            @Mixin Name name,
+            @Mixin ReplayOptions selection,
+            @Option(
+                            names = "--wait",
+                            description = "return when the replay has ended; fail if it has left a record out")
+                    boolean waits)
+            throws InterruptedException {
+        Map<String, String> fields = selection.fields();
+        ApiClient api = connection.connect();
+        long count = selection.count(api, name.topic, fields);
+        if (count == 0) {
+            throw new CommandFailure("No record from " + fields.get("from") + " to " + fields.getOrDefault("to", "now")
+                    + " is selected. Nothing was replayed.");
+        }
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        fields.forEach(body::put);
+        JsonNode replay =
+                api.json(ApiCall.json("POST", name.path() + ":replay", body).repeatable());
+        listing.say("Replaying " + PartitionRange.count(count)
+                + (replay.path("filters").isEmpty() ? "" : ", or those of them that pass the filters,")
+                + " as the subscription " + replay.path("subscription_name").asText() + ".");
+        if (waits) {
+            awaitEnd(api, name, replay);
+        }
+    }
+
+    private void awaitEnd(ApiClient api, Name owner, JsonNode replay) throws InterruptedException {
+        Set<String> told = new HashSet<>(Set.of("ACTIVE", "DONE"));
+        JsonNode done = Polling.until(api, owner.path() + "-replay", replay, now -> {
+            String state = now.path("state").asText();
+            if (told.add(state + now.path("reason").asText())) {
+                listing.warn(
+                        ("The replay is " + state + ". " + now.path("reason").asText()).strip());
+            }
+            return state.equals("DONE");
+        });
+        if (sum(done, "dead_letters") + sum(done, "skipped") > 0) {
+            throw new CommandFailure("The replay has ended, but has left records out. New dead letters in "
+                    + owner.topic + "." + owner.name + ".dead: " + sum(done, "dead_letters")
+                    + ". Offsets that were deleted first: " + sum(done, "skipped") + ".");
+        }
+        listing.say("The replay is done.");
+    }
+
+    @Command(description = "delete a subscription with its redrive and its replay; its dead letters stay")
     void delete(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");
-        if (!name.topic.endsWith(".dead")) {
+        if (!name.topic.endsWith(".dead") && !name.name.endsWith("-replay")) {
             listing.summarize("Its dead letters, if any, stay in the topic " + name.topic + "." + name.name + ".dead.");
         }
     }
 
     private void act(Name name, String action, String done) {
-        JsonNode answer = connection
-                .connect()
-                .json(new ApiCall("POST", name.path() + ":" + action, Map.of(), Bytes.EMPTY, false));
+        JsonNode answer = post(connection.connect(), name, action);
         listing.say(answer.path("warning").asText(done + " the subscription " + name.name + "."));
     }
 
+    private static JsonNode post(ApiClient api, Name name, String action) {
+        return api.json(new ApiCall("POST", name.path() + ":" + action, Map.of(), Bytes.EMPTY, false));
+    }
+
     private static JsonNode withLag(JsonNode subscription) {
-        return ((ObjectNode) subscription)
-                .put(
-                        "lag",
-                        subscription.path("partitions").findValues("lag").stream()
-                                .mapToLong(JsonNode::asLong)
-                                .sum());
+        return ((ObjectNode) subscription).put("lag", sum(subscription, "lag"));
+    }
+
+    private static long sum(JsonNode subscription, String field) {
+        return subscription.path("partitions").findValues(field).stream()
+                .mapToLong(JsonNode::asLong)
+                .sum();
     }
 }

@@ -48,7 +48,8 @@ final class TopicLeftovers {
         return unlessRefused(
                 "A subscription with filters gets that record only if one of its patterns matches.",
                 () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
-                        .filter(found -> !found.path("filters").isEmpty()
+                        .filter(found -> !found.has("replay")
+                                && !found.path("filters").isEmpty()
                                 && found.path("filters")
                                         .valueStream()
                                         .map(Object::toString)

@@ -18,10 +18,13 @@ import picocli.CommandLine.ParameterException;
 
 /** The options that select a time range. A command includes them as a mixin. */
 final class RangeOptions {
-    @Option(names = "--from", paramLabel = "TIME", description = "the first time, such as " + TypedTimes.EXAMPLES)
+    static final String FROM = "the first time, such as " + TypedTimes.EXAMPLES;
+    static final String TO = "the first time that is left out";
+
+    @Option(names = "--from", paramLabel = "TIME", description = FROM)
     Optional<String> from = Optional.empty();
 
-    @Option(names = "--to", paramLabel = "TIME", description = "the first time that is left out")
+    @Option(names = "--to", paramLabel = "TIME", description = TO)
     Optional<String> to = Optional.empty();
 
     @Mixin

@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SubscriptionGuideTest {
     private static final Path DOCS = Path.of("..", "docs");
 
-    /** The console blocks of the guide run the file. */
+    /** The console blocks of the guide, or IdempotentHandlerIT, run the file. */
     @ParameterizedTest
-    @CsvSource({"subscriptions.md, billing.py", "queue-functions.md, packing.py"})
+    @CsvSource({"subscriptions.md, billing.py", "subscriptions.md, projection.py", "queue-functions.md, packing.py"})
     void guideShowsTheHandlerThatItRuns(String guide, String handler) throws Exception {
         String code = Files.readString(DOCS.resolve("examples").resolve(handler));
 

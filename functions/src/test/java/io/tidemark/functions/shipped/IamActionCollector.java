@@ -357,6 +357,7 @@ final class IamActionCollector {
         wake(Map.of("Records", List.of(streamRecord())));
         wake(Map.of());
         call("POST", SUBSCRIPTION + ":redrive", "");
+        call("POST", SUBSCRIPTION + ":replay", "{\"from\":0}");
     }
 
     /** Rejects all records of a topic. The dead letter of the large one becomes an object. */

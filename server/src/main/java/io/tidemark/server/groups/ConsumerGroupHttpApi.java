@@ -10,7 +10,6 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.api.http.RouteHandler;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.concurrent.HeapShare;
@@ -175,11 +174,22 @@ public final class ConsumerGroupHttpApi {
         GroupOffsetResetRequest reset = GroupOffsetResetRequest.read(body);
         request.permissions().require(AclOperation.READ, ResourceType.TOPIC, reset.topic());
         Change change = Change.of("topic", reset.topic());
-        request.describeChange(change);
+        reset.report().log(request, change);
         Map<TopicPartition, Long> moved = reset.apply(admin, tidemark, id(request));
-        request.describeChange(change.withPairs(
-                "offsets", moved.entrySet(), each -> each.getKey().partition(), Map.Entry::getValue));
-        return offsets(id(request), moved);
+        reset.report()
+                .log(
+                        request,
+                        change.withPairs(
+                                "offsets",
+                                moved.entrySet(),
+                                each -> each.getKey().partition(),
+                                Map.Entry::getValue));
+        return resource(id(request))
+                .list(
+                        "offsets:reset",
+                        "KafkaConsumerGroupOffsetList",
+                        Optional.empty(),
+                        reset.report().rows(reset.topic()));
     }
 
     private RestResourcePathAndName resource(String groupId) {
@@ -332,17 +342,6 @@ public final class ConsumerGroupHttpApi {
                         cluster.child("topics", "topic", lag.partition().topic()), lag)
                 .putLink(json, "max_lag_partition"));
         return json;
-    }
-
-    private ObjectNode offsets(String groupId, Map<TopicPartition, Long> offsets) {
-        List<ObjectNode> all = new ArrayList<>();
-        offsets.entrySet().stream()
-                .sorted(Comparator.comparing(entry -> entry.getKey().partition()))
-                .forEach(entry -> all.add(StrictJsonMapper.object()
-                        .put("topic_name", entry.getKey().topic())
-                        .put("partition_id", entry.getKey().partition())
-                        .put("offset", entry.getValue())));
-        return resource(groupId).list("offsets:reset", "KafkaConsumerGroupOffsetList", Optional.empty(), all);
     }
 
     private static HttpError error(Throwable failure) {

@@ -8,17 +8,25 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.api.json.SeekReport;
 import io.tidemark.api.json.TimestampParser;
+import io.tidemark.delivery.SeekEffect;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,13 +41,17 @@ import org.apache.kafka.common.TopicPartition;
  * @param offsets by partition, the record with which the group continues. Empty if there is a timestamp.
  */
 record GroupOffsetResetRequest(
-        String topic, Optional<Integer> partition, Optional<Long> timestampMs, Map<Integer, Long> offsets) {
+        String topic,
+        Optional<Integer> partition,
+        Optional<Long> timestampMs,
+        Map<Integer, Long> offsets,
+        SeekReport report) {
 
     static GroupOffsetResetRequest read(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
-                List.of("topic_name", "partition_id", "timestamp", "offset", "partitions"));
+                List.of("topic_name", "partition_id", "timestamp", "offset", "partitions", "validate_only", "allow"));
         Optional<Integer> partition = partitionId(body);
         Optional<Long> timestamp = body.value("timestamp")
                 .map(value -> TimestampParser.parse(value.asText())
@@ -55,7 +67,11 @@ record GroupOffsetResetRequest(
         }
         offset.ifPresent(next -> offsets.put(partition.orElseThrow(), next));
         return new GroupOffsetResetRequest(
-                body.required("topic_name", body.text("topic_name")), partition, timestamp, offsets);
+                body.required("topic_name", body.text("topic_name")),
+                partition,
+                timestamp,
+                offsets,
+                new SeekReport(body));
     }
 
     private static Map<Integer, Long> listedOffsets(JsonFieldReader body) {
@@ -79,15 +95,42 @@ record GroupOffsetResetRequest(
     Map<TopicPartition, Long> apply(Admin admin, Tidemark tidemark, String groupId)
             throws ExecutionException, InterruptedException {
         TopicName name = HttpErrorConverter.valueOf(TopicName.parse(topic));
-        Map<TopicPartition, Long> targets = new HashMap<>();
+        Map<TopicPartition, Long> targets = new TreeMap<>(Comparator.comparing(TopicPartition::partition));
         offsets.forEach((number, next) -> targets.put(new TopicPartition(topic, number), next));
         if (timestampMs.isPresent()) {
             targets.putAll(offsetsAt(tidemark, name, partitions(admin), timestampMs.get()));
         }
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
         targets.forEach((each, next) -> committed.put(each, new OffsetAndMetadata(next)));
-        admin.alterConsumerGroupOffsets(groupId, committed).all().get();
+        Map<TopicPartition, OffsetAndMetadata> before = admin.listConsumerGroupOffsets(groupId)
+                .partitionsToOffsetAndMetadata()
+                .get();
+        boolean isNew = before.keySet().stream().noneMatch(each -> each.topic().equals(topic));
+        if (report.approves(effects(tidemark, name, targets, before), isNew)) {
+            admin.alterConsumerGroupOffsets(groupId, committed).all().get();
+        }
         return targets;
+    }
+
+    /** A partition without a commit counts as unread. */
+    private List<SeekEffect> effects(
+            Tidemark tidemark,
+            TopicName name,
+            Map<TopicPartition, Long> targets,
+            Map<TopicPartition, OffsetAndMetadata> before) {
+        Iterator<ResultOrError<PartitionOffsetsAndSize>> logs = tidemark.status(targets.keySet().stream()
+                        .map(each -> new io.tidemark.topic.TopicPartition(name, each.partition()))
+                        .toList())
+                .iterator();
+        List<SeekEffect> effects = new ArrayList<>();
+        targets.forEach((each, offset) -> {
+            PartitionOffsets log = valueOf(logs.next()).offsets();
+            Optional<Long> previous = Optional.ofNullable(before.get(each)).map(OffsetAndMetadata::offset);
+            long next = Math.max(log.logStartOffset(), Math.min(log.highWatermark(), previous.orElse(0L)));
+            effects.add(
+                    SeekEffect.of(each.partition(), previous, next, log.highWatermark() - next, offset, log.dropped()));
+        });
+        return effects;
     }
 
     private List<TopicPartition> partitions(Admin admin) throws ExecutionException, InterruptedException {
@@ -113,14 +156,17 @@ record GroupOffsetResetRequest(
                 tidemark.findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, queries));
         Map<TopicPartition, Long> targets = new HashMap<>();
         for (int i = 0; i < partitions.size(); i++) {
-            if (found.get(i) instanceof ResultOrError.Failure<Long> failure
-                    && failure.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
-                // All routes of groups use this one code for things that do not exist.
-                throw new HttpErrorException(
-                        new HttpError(40400, failure.details().message()));
-            }
-            targets.put(partitions.get(i), HttpErrorConverter.valueOf(found.get(i)));
+            targets.put(partitions.get(i), valueOf(found.get(i)));
         }
         return targets;
+    }
+
+    /** All routes of groups use one code for things that do not exist. */
+    private static <T> T valueOf(ResultOrError<T> result) {
+        if (result instanceof ResultOrError.Failure<T> failure
+                && failure.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
+            throw new HttpErrorException(new HttpError(40400, failure.details().message()));
+        }
+        return HttpErrorConverter.valueOf(result);
     }
 }

@@ -159,10 +159,12 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             of("POST " + S + ":pause", "", cluster(ALTER)),
             of("POST " + S + ":resume", "", cluster(ALTER)),
             of("POST " + S + ":redrive", "", cluster(ALTER)),
+            of("POST " + S + ":replay", "{'from':0}", cluster(ALTER)),
             of("POST " + S + ":seek", "{'partition_id':0,'offset':0}", topic(ALTER)),
             of("POST " + S + ":pause", "", topic(ALTER)),
             of("POST " + S + ":resume", "", topic(ALTER)),
             of("POST " + S + ":redrive", "", topic(ALTER)),
+            of("POST " + S + ":replay", "{'from':0}", topic(ALTER)),
             get("queues"),
             get(Q, group(DESCRIBE), topic(DESCRIBE)),
             of(

@@ -121,6 +121,33 @@ class SubscriptionsPageIT extends PageWithLogins {
     }
 
     @Test
+    void replaySendsTheSelectedRecordAgainAndCannotBeReset() throws IOException {
+        isRepaired.set(true);
+        for (String city : List.of("Oslo", "Rome")) {
+            admin.json(
+                    "POST", "topics/" + topic + "/records", "{'value':{'type':'JSON','data':{'city':'" + city + "'}}}");
+        }
+        subscribe(true);
+        open(operator(), view);
+
+        user.click("Replay");
+        user.fill("Where", "city=Oslo");
+        user.looksAt("replay-form");
+        user.confirm("Replay");
+
+        ConditionWaiter.until(
+                () -> admin.json("GET", path + "-replay", "").path("state").asText(), "DONE"::equals);
+        assertThat(handledCalls).hasValue(1);
+        user.clickForNewView("Refresh");
+        user.sees("main", "Replay done, from");
+        user.looksAt("replay-owner");
+        open(operator(), view + "-replay");
+        assertThat(user.sees("main", "Replay of mailer")).contains("city=Oslo", topic + ".mailer.dead");
+        assertThat(user.buttons()).doesNotContain("Reset…", "Replay…", "Pause");
+        user.looksAt("replay");
+    }
+
+    @Test
     void stuckRedriveIsShownWithItsError() throws IOException {
         subscribe(true);
         write(topic, "tea");

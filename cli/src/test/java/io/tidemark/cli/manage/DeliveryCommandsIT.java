@@ -1,0 +1,234 @@
+package io.tidemark.cli.manage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.tidemark.Exhaustive;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.store.ConditionWaiter;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests seeks, pauses and replays with a server that calls a real URL. */
+final class DeliveryCommandsIT {
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    private final List<JsonNode> received = new CopyOnWriteArrayList<>();
+    private volatile CompletableFuture<Integer> status = CompletableFuture.completedFuture(204);
+    private HttpServer function;
+    private String option;
+
+    @BeforeEach
+    void start() throws IOException {
+        function = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        function.createContext("/", exchange -> {
+            StrictJsonMapper.read(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8))
+                    .path("records")
+                    .forEach(records -> records.forEach(received::add));
+            exchange.sendResponseHeaders(status.join(), -1);
+            exchange.close();
+        });
+        function.start();
+        option = " --function http://127.0.0.1:" + function.getAddress().getPort() + "/";
+    }
+
+    @AfterEach
+    void stop() {
+        status.complete(204);
+        function.stop(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"subscriptions,subscription,a a-mail", "queues,queue,b b-mail", "groups,group,c-mail c"})
+    void seekToATimeThatSkipsWaitingRecordsNeedsConsent(String command, String noun, String names) {
+        String topic = names.replaceAll(" ?.-mail ?", "");
+        run("topics create " + topic);
+        switch (noun) {
+            case "subscription" -> {
+                run("subscriptions create " + names + option);
+                run("subscriptions pause " + names);
+            }
+            case "queue" -> run("queues create " + names);
+            default -> run("groups seek " + names + " --to earliest");
+        }
+        for (String day : List.of("20", "21", "22")) {
+            run("write " + topic + " tea --time 2026-05-" + day + "T12:00:00Z");
+        }
+        String seek = command + " seek " + names + " --zone UTC --to ";
+
+        CommandResult refused = result(seek + "2026-05-22");
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains("2 records", "Nothing was changed", "--yes");
+        CommandResult dry = run(seek + "2026-05-22 --dry-run");
+        assertThat(dry.err()).contains("The " + noun + " would skip 2 records and read 0 records again.");
+        assertThat(run(seek + "2026-05-22 --yes").out())
+                .isEqualTo(dry.out())
+                .isEqualTo("{\"topic_name\":\"" + topic + "\",\"partition_id\":0,\"offset\":2,\"previous_offset\":0,"
+                        + "\"skipped\":2,\"read_again\":0}\n");
+        assertThat(run(seek + "2026-05-21").err()).contains("skips 0 records and reads 1 record again");
+        assertThat(run(seek + "latest").err()).contains("skips 2 records");
+    }
+
+    @Test
+    void newGroupHasNoWaitingRecordsAndSoNeedsNoConsent() {
+        run("write early tea --time 2026-05-20T12:00:00Z");
+
+        assertThat(run("groups seek newcomer early --to -1h").out()).contains("\"offset\":1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"subscriptions", "queues"})
+    void startInTheFutureIsRefused(String command) {
+        run("write later tea");
+        String create = command + " create later s" + (command.equals("queues") ? "" : option) + " --start ";
+
+        assertThat(result(create + "2099-01-01").err()).contains("in the future");
+
+        assertThat(result(command + " describe later s").status()).isOne();
+        run(create + "now");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"subscriptions", "queues"})
+    void pauseReturnsWhenTheLastCallHasEnded(String command) {
+        status = new CompletableFuture<>();
+        String names = "slow-" + command + " " + command;
+        run("write slow-" + command + " tea");
+        run(command + " create " + names + " --start earliest" + (command.equals("queues") ? "" : option));
+        if (command.equals("queues")) {
+            run("queues set-function " + names + option);
+        }
+        ConditionWaiter.until(received::size, count -> count == 1);
+
+        CompletableFuture<CommandResult> pause = CompletableFuture.supplyAsync(() -> run(command + " pause " + names));
+        for (int i = 0; i < 10; i++) {
+            ConditionWaiter.until(() -> run(command + " describe " + names).out(), out -> out.contains("PAUSED"));
+        }
+
+        assertThat(pause).isNotDone();
+        status.complete(204);
+        assertThat(pause.join().err()).contains("Waiting for");
+    }
+
+    @Test
+    void growthPastTheLimitOfSubscribedPartitionsIsRefusedOnBothPorts() {
+        run("topics create growing");
+        run("subscriptions create growing a" + option);
+        run("subscriptions create growing b" + option);
+
+        assertThat(result("topics configure growing --partitions 501 --yes").err())
+                .contains("more than the limit of 1000");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", SERVER.bootstrapServers()))) {
+            assertThatThrownBy(() -> admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(501)))
+                            .all()
+                            .get())
+                    .hasCauseInstanceOf(PolicyViolationException.class);
+        }
+        run("topics configure growing --partitions 3 --yes");
+    }
+
+    @Test
+    void replaySendsWhatAReadWithTheSameOptionsPrintsAndMarksIt() {
+        run("topics create cities");
+        run("subscriptions create cities s" + option);
+        List<String> values = List.of("{\"city\":\"Oslo\"}", "{\"city\":\"Rome\"}", "Oslo");
+        for (String time : List.of("08:59:59", "09:00", "10:00", "09:59:59")) {
+            values.forEach(value -> run("write cities " + value + " --time 2026-05-20T" + time + "Z"));
+        }
+        ConditionWaiter.until(received::size, count -> count == 12);
+        received.clear();
+        String selection = " --from 2026-05-20T09:00 --to 10:00 --zone UTC --where city=Oslo";
+
+        assertThat(run("subscriptions replay cities s --wait" + selection).out())
+                .contains("Replaying 2 records", "is done");
+
+        assertThat(received)
+                .map(record -> record.path("offset").asText())
+                .containsExactly("3", "9")
+                .isEqualTo(run("read cities" + selection)
+                        .out()
+                        .lines()
+                        .map(line -> StrictJsonMapper.read(line).path("offset").asText())
+                        .toList());
+        assertThat(received).allMatch(record -> record.at("/headers/0").has("tidemark-replay"));
+        assertThat(run("subscriptions describe cities s-replay").out()).contains("DONE");
+        assertThat(result("subscriptions replay cities s" + selection + "o").err())
+                .contains("Nothing was replayed");
+    }
+
+    @Test
+    void waitForAReplayFailsIfARecordBecomesADeadLetter() {
+        run("write broken tea");
+        run("subscriptions create broken s --tries 1" + option);
+        status = CompletableFuture.completedFuture(500);
+
+        CommandResult replay = result("subscriptions replay broken s --from -1h --wait");
+
+        assertThat(replay.status()).isOne();
+        assertThat(replay.err()).contains("broken.s.dead: 1.");
+        assertThat(run("read broken.s.dead").out()).contains("tidemark-replay");
+    }
+
+    @Test
+    @Exhaustive
+    void replayNeverGuessesADecimalMark() throws IOException, InterruptedException {
+        run("write sums {\"sum\":\"1,200\"}");
+        run("subscriptions create sums s" + option);
+        String replay = "subscriptions replay sums s --from -1h --wait --where sum>100";
+
+        assertThat(result(replay).err()).contains("--decimal-mark");
+        HttpRequest request = HttpRequest.newBuilder(
+                        SERVER.url().resolve("/v3/clusters/local/topics/sums/subscriptions/s:replay"))
+                .header("content-type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"from\":0,\"where\":\"sum>100\"}"))
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.discarding())
+                        .statusCode())
+                .isEqualTo(200);
+        ConditionWaiter.until(
+                () -> run("subscriptions describe sums s-replay").out(),
+                out -> out.contains("WAITING") && out.contains("decimal_mark"));
+        assertThat(received).isEmpty();
+
+        run("subscriptions delete sums s-replay");
+        run(replay + " --decimal-mark point");
+        assertThat(received).hasSize(1);
+    }
+
+    private static CommandResult run(String line) {
+        CommandResult result = result(line);
+        assertThat(result.status()).as("%s: %s", line, result.err()).isZero();
+        return result;
+    }
+
+    private static CommandResult result(String line) {
+        String[] words = (line + " --url " + SERVER.url()).split(" ", -1);
+        return CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length));
+    }
+}

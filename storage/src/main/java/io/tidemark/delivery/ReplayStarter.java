@@ -1,0 +1,115 @@
+package io.tidemark.delivery;
+
+import static io.tidemark.delivery.SubscriptionCreator.refused;
+
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Replay;
+import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangePage;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.range.RangeSelection;
+import io.tidemark.range.TimeRangeService;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.Topic;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * Starts a replay: a second subscription on the topic of its owner, whose cursors end behind the last record of a time
+ * range. Thread-safe.
+ */
+record ReplayStarter(
+        SubscriptionStore store,
+        SubscriptionCreator creation,
+        SubscriptionStartOffsetLookup startFinder,
+        TimeRangeService ranges,
+        RuntimeEnvironment environment) {
+    private static final PageLimits ONE_OFFSET =
+            new PageLimits(1, 1, record -> Integer.MAX_VALUE, RequestDeadline.NONE);
+
+    /** The same request again completes a replay that has not ended, and starts a new one after that. */
+    ResultOrError<Subscription> start(
+            Topic topic, Subscription owner, Replay.Selection wanted, Predicate<Subscription> isDone) {
+        if (owner.isRedrive()
+                || owner.isReplay()
+                || Replay.nameFor(owner.name()).isEmpty()) {
+            return refused(
+                    "A redrive, a replay, and a subscription whose name has more than 57 characters cannot have a replay.");
+        }
+        Optional<Subscription> last =
+                store.find(topic.id(), Replay.nameFor(owner.name()).orElseThrow());
+        if (last.isPresent() && !last.get().isReplay()) {
+            return refused("The replay needs the name " + last.get().name() + ", but another subscription has it.");
+        }
+        Optional<Subscription> running = last.filter(isDone.negate());
+        if (running.flatMap(Subscription::replay)
+                .filter(replay -> !replay.selection().equals(wanted))
+                .isPresent()) {
+            return refused("A replay of other records has not ended. Wait for it, or delete the subscription "
+                    + running.get().name() + ".");
+        }
+        // A handler takes only a mark that is higher than the last, so the clock must not decide alone.
+        long mark = Math.max(
+                environment.clock().millis(),
+                last.flatMap(Subscription::replay).map(Replay::mark).orElse(0L) + 1);
+        Subscription replay = running.orElseGet(() ->
+                owner.replayWith(new Replay(mark, wanted), environment.random().nextLong()));
+        // The slow part comes before the first write.
+        Map<Integer, SubscriptionCursor> cursors = new ConcurrentHashMap<>();
+        creation.forEachPartition(topic, partition -> {
+            long first = startFinder.find(topic, partition, wanted.fromMs());
+            long end = end(topic, partition, wanted);
+            cursors.put(
+                    partition,
+                    first < end
+                            ? SubscriptionCursor.first(replay, first).endingAt(end)
+                            : SubscriptionCursor.first(replay, 0));
+        });
+        last.filter(any -> running.isEmpty()).ifPresent(store::delete);
+        return creation.complete(
+                        running,
+                        replay,
+                        topic,
+                        partition -> cursors.getOrDefault(partition, SubscriptionCursor.first(replay, 0)))
+                .map(started -> {
+                    // A change of the owner that ran just now has not seen this replay.
+                    store.find(topic.id(), owner.name())
+                            .filter(now -> !now.equals(owner))
+                            .ifPresent(store::updateFollowersOf);
+                    return started;
+                });
+    }
+
+    /** Reads one page backwards. If that does not reach the range, the end of the log is right too, but slower. */
+    private long end(Topic topic, int partition, Replay.Selection wanted) {
+        RangeQuery query = new RangeQuery(
+                new RangeSelection(
+                        topic.name(),
+                        Set.of(partition),
+                        Optional.of(wanted.fromMs()),
+                        Optional.of(wanted.toMs()),
+                        IsolationLevel.READ_COMMITTED),
+                Optional.empty(),
+                RangeQuery.Order.NEWEST,
+                /* follows= */ false);
+        if (ranges.read(query, Optional.empty(), ONE_OFFSET, bytes -> {})
+                        instanceof ResultOrError.Success<RangePage> page
+                && (!page.value().records().isEmpty()
+                        || page.value().nextToken().isEmpty())) {
+            return page.value().records().stream()
+                    .mapToLong(last -> last.record().offset() + 1)
+                    .max()
+                    .orElse(0);
+        }
+        return startFinder.find(topic, partition, Settings.LATEST);
+    }
+}
