@@ -27,6 +27,7 @@ EXAMPLES = {
     "work": {"jobs": ["packers"]},
     "erase": ["orders"],
     "load": ["orders"],
+    "replay": {"orders": ["billing"]},
 }
 
 

@@ -32,6 +32,7 @@ POLICIES = policies(
         "Work": {"work": {"jobs": GROUPS, **{f"dlq.{group}": [group] for group in GROUPS}}},
         "Erase": {"erase": ["accounts", "profiles"]},
         "Load": {"load": ["loaded", "loaded-avro"]},
+        "Replay": {"replay": {"replayed": ["billing"]}},
         "Refusals": {"write": ["orders"], "read": ["orders"], "work": {"orders": ["packers"]}},
     },
 )
@@ -292,6 +293,17 @@ class Erase(Job):
 
         self.assertIn("Wrote a tombstone", self.command("erase profiles --key 42 --yes"))
         self.assertEqual(ends("profiles"), 2)
+
+
+class Replay(Job):
+    def test_command_starts_a_replay_and_waits_for_it(self) -> None:
+        create("replayed")
+        append("replayed", ORDER)
+        # The filter passes no record, so the subscription never calls this function.
+        settings = {"function": f"{SERVER}/healthz", "filters": [{"key": ["none"]}]}
+        as_admin("PUT", "/topics/replayed/subscriptions/billing", settings)
+
+        self.assertIn("is done", self.command("subscriptions replay replayed billing --from -1h --where city=Oslo --wait"))
 
 
 class Load(Job):

@@ -50,6 +50,13 @@ locals {
       ["POST/${letters}/records:read", "GET/${letters}/partitions/*", "POST/${letters}/keys:erase"]
   ]))
 
+  replay = [
+    # The command counts the records first.
+    "GET/${local.topic}/histogram",
+    "POST/${local.topic}/subscriptions/{subscription}:replay",
+    "GET/${local.topic}/subscriptions/{subscription}-replay",
+  ]
+
   load = concat(local.write, local.read, [
     # The notes of all loads.
     "GET/${local.notes}/records",

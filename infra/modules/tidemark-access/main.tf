@@ -1,6 +1,6 @@
 # Makes the IAM policy of a caller of Tidemark's HTTP API. It creates nothing, and needs no provider.
 locals {
-  sids = ["Write", "Read", "Work", "Erase", "Load"]
+  sids = ["Write", "Read", "Work", "Erase", "Load", "Replay"]
 
   routes_by_sid = {
     Write = [for pair in setproduct(var.write, local.write) : replace(pair[1], "{topic}", pair[0])]
@@ -10,6 +10,11 @@ locals {
     Work = flatten([
       for topic, groups in var.work : [
         for pair in setproduct(groups, local.work) : replace(replace(pair[1], "{topic}", topic), "{group}", pair[0])
+      ]
+    ])
+    Replay = flatten([
+      for topic, names in var.replay : [
+        for pair in setproduct(names, local.replay) : replace(replace(pair[1], "{topic}", topic), "{subscription}", pair[0])
       ]
     ])
   }

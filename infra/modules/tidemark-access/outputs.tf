@@ -4,7 +4,7 @@ output "policy_json" {
 
   precondition {
     condition     = length(local.statements) > 0
-    error_message = "This policy would allow nothing, and IAM refuses such a policy. Name a topic in write, read, erase or load, or a queue in work."
+    error_message = "This policy would allow nothing, and IAM refuses such a policy. Name a topic in write, read, erase or load, a queue in work, or a subscription in replay."
   }
 
   precondition {

@@ -92,3 +92,18 @@ variable "load" {
     error_message = "load must have whole names of topics, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
   }
 }
+
+variable "replay" {
+  description = "Subscriptions to which the caller may send old records again with tidemark subscriptions replay: the names for each topic, such as { orders = [\"billing\"] }. The caller can also count and so search the records."
+  type        = map(list(string))
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition = alltrue([
+      for topic, names in var.replay :
+      try(can(regex(local.topic_name, topic)) && length(names) > 0 && alltrue([for name in names : can(regex("^[\\w-]{1,57}$", name))]), false)
+    ])
+    error_message = "replay must have whole names of topics, each with at least one subscription of 1 to 57 letters, digits, '_' or '-'."
+  }
+}

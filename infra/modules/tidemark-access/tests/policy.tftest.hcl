@@ -37,11 +37,13 @@ run "all_jobs_fit_into_one_policy" {
     work  = { orders = ["packers"] }
     erase = ["orders"]
     load  = ["orders"]
+
+    replay = { orders = ["billing"] }
   }
 
   assert {
-    condition     = jsondecode(output.policy_json).Statement[*].Sid == ["Write", "Read", "Work", "Erase", "Load"]
-    error_message = "The policy must have five statements."
+    condition     = jsondecode(output.policy_json).Statement[*].Sid == ["Write", "Read", "Work", "Erase", "Load", "Replay"]
+    error_message = "The policy must have six statements."
   }
 }
 
@@ -79,9 +81,10 @@ run "wildcards_and_paths_are_refused" {
     work              = { jobs = ["packers", "*"] }
     erase             = ["orders/partitions"]
     load              = ["$${aws:username}"]
+    replay            = { orders = ["*"] }
   }
 
-  expect_failures = [var.api_execution_arn, var.cluster_id, var.write, var.read, var.work, var.erase, var.load]
+  expect_failures = [var.api_execution_arn, var.cluster_id, var.write, var.read, var.work, var.erase, var.load, var.replay]
 }
 
 run "other_wrong_names_are_refused" {

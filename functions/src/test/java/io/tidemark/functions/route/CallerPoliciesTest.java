@@ -46,7 +46,7 @@ class CallerPoliciesTest {
                             "dlq.packers",
                             "tidemark-loads"),
             "group_id", List.of("packers", "packers2", "orders", "records", "a.dead"),
-            "subscription_name", List.of("records", "a.dead"),
+            "subscription_name", List.of("records", "a.dead", "billing", "billing-replay"),
             "partition_id", List.of("0", "12"),
             "name", List.of("tidemark.key.index", "retention.ms"),
             "subject", List.of("orders", "v3/clusters/tidemark/topics/orders/records"));
@@ -88,7 +88,7 @@ class CallerPoliciesTest {
 
     @Test
     void manualHasOnePolicyForEachJob() throws IOException {
-        assertThat(policies()).containsOnlyKeys("Write", "Read", "Work", "Erase", "Load");
+        assertThat(policies()).containsOnlyKeys("Write", "Read", "Work", "Erase", "Load", "Replay");
     }
 
     @Test
@@ -101,6 +101,12 @@ class CallerPoliciesTest {
     void workAllowsOnlyTheDeliveriesOfOneQueue() throws IOException {
         assertThat(allowedBy("Work"))
                 .isEqualTo(on("jobs packers", "getQueue", "receiveDeliveries", "acknowledgeDeliveries"));
+    }
+
+    @Test
+    void replayNeitherMovesNorChangesItsSubscription() throws IOException {
+        assertThat(allowedBy("Replay"))
+                .isEqualTo(on("orders", "getHistogram", "replaySubscription", "getSubscription"));
     }
 
     @Test
