@@ -572,6 +572,11 @@ paths:
         - $ref: "#/components/parameters/where_ignore_case"
         - $ref: "#/components/parameters/range_filters"
         - $ref: "#/components/parameters/decimal_mark"
+        - name: stats
+          in: query
+          description: The JSON of a `StatsQuestion`. The page then has `groups` in place of records.
+          schema: {type: string}
+          example: '{"by":"hour","group_by":["device"],"numbers":["temp"]}'
         - name: max_wait_ms
           in: query
           description: |
@@ -5478,6 +5483,68 @@ components:
           description: an array of up to 10 patterns, or its JSON text
         decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
         max_wait_ms: {type: [integer, "null"], format: int32, minimum: 0, maximum: 20000}
+        stats:
+          anyOf:
+            - $ref: "#/components/schemas/StatsQuestion"
+            - type: [string, "null"]
+      additionalProperties: false
+    StatsQuestion:
+      description: |
+        Adds up the selected records. Fields are named as in `where`. A page ends when its groups may need `max_bytes` or 4 MiB.
+        The answer is JSON, and `order` has no effect. `follow` and `max_wait_ms` are refused, and so is `limit` outside a plan.
+      type: object
+      properties:
+        by: {type: [string, "null"], enum: [minute, hour, day, week, month, year, null]}
+        zone: {type: [string, "null"], description: "of `by`, such as `Europe/Oslo` or `-05:00`; UTC by default"}
+        group_by:
+          $ref: "#/components/schemas/StatsFields"
+        numbers:
+          $ref: "#/components/schemas/StatsFields"
+        last:
+          $ref: "#/components/schemas/StatsFields"
+      additionalProperties: false
+    StatsFields:
+      type: [array, "null"]
+      maxItems: 10
+      items: {type: string, minLength: 1, maxLength: 200}
+    StatsGroup:
+      description: What one page has of a group. Merge those with the same `time` and `group` from all pages and splits.
+      type: object
+      required: [group, count, numbers]
+      properties:
+        time: {type: integer, format: int64, description: "the start of the unit; absent without `by`, or without a timestamp"}
+        group:
+          description: a name for each field of `group_by`; null if the field is missing or null
+          type: array
+          items: {type: [string, "null"]}
+        count: {type: integer, format: int64, minimum: 1}
+        numbers:
+          description: an entry for each field of `numbers`, with exact decimals. With the count 0, it has nothing else.
+          type: array
+          items:
+            type: object
+            required: [count]
+            properties:
+              count: {type: integer, format: int64, minimum: 0}
+              sum: {type: string}
+              min: {type: string}
+              max: {type: string}
+            additionalProperties: false
+        last:
+          description: Of all pages, keep the one with the greatest timestamp, then partition, then offset.
+          type: object
+          required: [timestamp, partition_id, offset, values]
+          properties:
+            timestamp: {type: integer, format: int64}
+            partition_id:
+              $ref: "#/components/schemas/PartitionId"
+            offset:
+              $ref: "#/components/schemas/Offset"
+            values:
+              description: the JSON text of each field of `last`; the text `null` if the record lacks it
+              type: array
+              items: {type: string}
+          additionalProperties: false
       additionalProperties: false
     RangeTime:
       anyOf:
@@ -5524,6 +5591,16 @@ components:
           minimum: 0
         lost:
           description: offsets that were deleted before the read reached them, up to but not including `to_offset`
+          type: array
+          items:
+            $ref: "#/components/schemas/LostOffsets"
+        groups:
+          description: only with `stats`, in any order; a plan has none
+          type: array
+          items:
+            $ref: "#/components/schemas/StatsGroup"
+        too_large:
+          description: only with `stats`; the records that are in no group, because they or their names are too large
           type: array
           items:
             $ref: "#/components/schemas/LostOffsets"
@@ -5615,7 +5692,7 @@ components:
     Uncompared:
       description: |
         The records that were left out only because `compare` could not read a value as a number or a time; absent if
-        there are none. Empty and missing values do not count. Add up the pages of a read: each record counts once.
+        there are none. `stats` also counts a record with a value that it cannot add, and one that is too large. Empty and missing values do not count. Add up the pages of a read: each record counts once.
         The answer of a histogram includes the answers before it.
       type: object
       required: [count, example]

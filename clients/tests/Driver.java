@@ -2,6 +2,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.client.ConflictException;
 import io.tidemark.client.Form;
+import io.tidemark.client.Group;
 import io.tidemark.client.IdempotencyKeyReusedException;
 import io.tidemark.client.NewRecord;
 import io.tidemark.client.Position;
@@ -12,6 +13,7 @@ import io.tidemark.client.Records;
 import io.tidemark.client.RecordsLostException;
 import io.tidemark.client.RejectException;
 import io.tidemark.client.Splits;
+import io.tidemark.client.Stats;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.Topic;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -137,6 +140,13 @@ public class Driver {
                 Splits splits = topic.splits(queryOf(Query.all(), job));
                 return Map.of("max_parallel", splits.maxParallel(), "texts", splits, "held_back", splits.heldBack());
             }
+            case "stats" -> {
+                List<Object> lost = new ArrayList<>();
+                Query query = job.has("on_lost") ? Query.all().onLost(e -> lost.add(lost(e))) : Query.all();
+                Stats stats = topic.stats(queryOf(query, job));
+                List<?> groups = stats.groups().stream().map(group -> shown(group, job.path("query"))).toList();
+                return Map.of("groups", groups, "uncompared", stats.uncompared(), "lost", lost);
+            }
             case "write_unless" -> {
                 Topic guarded = topic.unlessChanged(job.path("version").asLong());
                 Records read = topic.read(queryOf(Query.all(), job));
@@ -211,6 +221,13 @@ public class Driver {
                 case "key" -> query.key(value.textValue());
                 case "exact_key" -> query.exactKey(value.isTextual() ? value.asText() : untagged(value));
                 case "filters" -> query.filters(value.isNull() ? null : value.toString());
+                case "where" -> query.where(value.textValue());
+                case "by" -> query.by(value.asText(), ZoneId.of(job.at("/query/zone").asText("UTC")));
+                case "zone" -> query;
+                case "group_by" -> query.groupBy(texts(value));
+                case "numbers" -> query.numbers(texts(value));
+                case "last" -> query.last(texts(value));
+                case "max_groups" -> query.maxGroups(value.asInt());
                 case "decimal_mark" -> query.decimalMark(value.asText());
                 case "partition" -> query.partition(value.asInt());
                 case "newest_first" -> query.newestFirst();
@@ -218,12 +235,30 @@ public class Driver {
                 case "read_committed" -> query.readCommitted(value.asBoolean());
                 case "max_wait_ms" -> query.maxWait(Duration.ofMillis(value.asLong()));
                 case "keep_trying" -> query.keepTrying();
-                case "parallel" -> query.parallel(value.asInt());
+                case "parallel", "max_parallel" -> query.parallel(value.asInt());
                 case "split" -> query.split(value.textValue());
                 default -> query.cursor(value.textValue());
             };
         }
         return query;
+    }
+
+    private static String[] texts(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toArray(String[]::new);
+    }
+
+    private static List<Object> shown(Group group, JsonNode query) {
+        List<Object> row = new ArrayList<>();
+        row.add(group.time().map(Instant::toEpochMilli).orElse(null));
+        query.path("group_by").forEach(field -> row.add(group.name(field.asText()).orElse(null)));
+        row.add(group.count());
+        for (String field : texts(query.path("numbers"))) {
+            row.add(group.numbers(field)
+                    .map(n -> List.of(n.count(), n.sum().toPlainString(), n.min().toPlainString(), n.max().toPlainString(), n.average().doubleValue()))
+                    .orElse(null));
+        }
+        query.path("last").forEach(field -> row.add(group.last(field.asText())));
+        return row;
     }
 
     private static List<Object> read(Topic topic, JsonNode job) {

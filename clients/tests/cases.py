@@ -1177,6 +1177,75 @@ class Reading(Case):
         self.assertEqual(self.do("offsets_at", time=at(15)), [1, None])
 
 
+@only_on("server")
+class Stats(Case):
+    BIG = "1234567890123456789012345678901234567890"
+
+    def write_json(self, *values, partitions=1):
+        """Writes each value alone. The times repeat, so most records are late."""
+        for n, value in enumerate(values):
+            self.do(
+                "write",
+                url=URL,
+                record={"value": binary(value.encode()), "partition": n % partitions, "time": at(n % 3)},
+            )
+
+    def shrink(self, request):
+        """Gives each split one batch, and each page one record."""
+        body = json.loads(request.body)
+        request.body = json.dumps(body | {"split_bytes" if "split_bytes" in body else "max_bytes": 1}).encode()
+        return self.faults(request)
+
+    def test_groups_are_exact_and_sorted_also_in_tiny_splits_with_lost_replies(self):
+        self.create(partitions=2)
+        rows = [("10", "0.1"), ("9", self.BIG), ('"a"', "-0.25"), ("10.0", "0.2"), ("null", '"n/a"'), ('"a"', "0.25")]
+        values = [f'{{"g":{g},"n":{n},"i":{i}}}' for i, (g, n) in enumerate(2 * rows)]
+        self.write_json(*values, partitions=2)
+        query = {"by": "day", "zone": "Asia/Tokyo", "group_by": ["g"], "numbers": ["n"], "last": ["i"]}
+        day = 1779289200000
+        groups = [
+            [day, "9", 2, [2, str(2 * int(self.BIG)), self.BIG, self.BIG, float(self.BIG)], 7],
+            [day, "10", 4, [4, "0.6", "0.1", "0.2", 0.15], 9],
+            [day, "a", 4, [4, "0", "-0.25", "0.25", 0], 11],
+            [day, None, 2, None, 10],
+        ]
+        expected = {"groups": groups, "uncompared": 2, "lost": []}
+
+        self.assertEqual((self.do("stats", query=query), len(self.proxy.requests)), (expected, 1))
+        self.proxy.fate, self.faults = self.shrink, unreliable("stats")
+        for more, has_splits in ({"max_parallel": 1}, False), ({}, True):
+            self.assertEqual(self.do("stats", query=query | more), expected)
+            self.assertEqual(any(each.headers.get("priority") for each in self.proxy.requests), has_splits)
+        self.assertRegex(self.warnings("stats", query=query), "2 .*could not be added.*n/a")
+
+    def test_where_selects_in_stats_reads_and_splits_and_no_record_gives_the_count_0(self):
+        self.create()
+        self.write_json('{"city":"Oslo"}', '{"city":"Rome"}')
+
+        self.assertEqual(self.do("stats", query={"where": "city=Oslo"})["groups"], [[None, 1]])
+        self.assertEqual(self.do("stats", query={"where": "city=Bern", "numbers": ["n"]})["groups"], [[None, 0, None]])
+        self.assertEqual(self.texts(query={"where": "city=Rome"}), ['{"city":"Rome"}'])
+        split = self.do("splits", query={"where": "city=Rome"})["texts"][0]
+        self.assertEqual(self.texts(query={"split": split}), ['{"city":"Rome"}'])
+        self.fails("not a condition", "stats", query={"where": "Oslo"})
+        for nothing in None, "":
+            self.fails("leave it out", "read", query={"where": nothing})
+
+    def test_too_many_groups_a_decimal_comma_and_a_long_name_fail_in_a_later_split(self):
+        self.create()
+        self.write_json('{"g":1}', '{"g":2}', '{"g":3,"n":"1,200"}', json.dumps({"g": 4, "long": "x" * 1001}))
+        self.proxy.fate, self.faults = self.shrink, first()
+
+        self.fails("(?i)more than 3 groups.*raise max_?groups", "stats", query={"group_by": ["g"], "max_groups": 3})
+        self.fails("(?i)1,200.*Add decimal_?mark", "stats", query={"numbers": ["n"]})
+        self.assertEqual(self.do("stats", query={"numbers": ["n"], "decimal_mark": "point"})["groups"][0][2][1], "1200")
+        self.assertEqual(self.fails("too long a name", "stats", query={"group_by": ["long"]})["lost"], [0, 3, 4])
+        self.assertEqual(
+            self.do("stats", query={"group_by": ["long"]}, on_lost=True),
+            {"groups": [[None, None, 3]], "uncompared": 1, "lost": [[0, 3, 4]]},
+        )
+
+
 class WithSplits(Case):
     def write_rows(self, count, partitions):
         """Writes batches of two records."""

@@ -48,6 +48,14 @@ function shown(record, job) {
   };
 }
 
+const shownGroup = ({ time, names, count, numbers, last }) => [
+  time && time.getTime(),
+  ...Object.values(names),
+  count,
+  ...Object.values(numbers).map((each) => each && [each.count, ...Object.values(each.exact), each.average]),
+  ...Object.values(last),
+];
+
 const newRecord = (given) => ({
   ...given,
   value: native(given.value),
@@ -137,6 +145,12 @@ async function run(job) {
     case "splits": {
       const splits = await topic.splits(camel(job.query ?? {}));
       return { max_parallel: splits.maxParallel, texts: splits, held_back: Object.fromEntries(splits.heldBack) };
+    }
+    case "stats": {
+      const lost = [];
+      const onLost = job.on_lost ? (e) => lost.push([e.partition, e.fromOffset, e.toOffset]) : undefined;
+      const stats = await topic.stats({ ...camel(job.query ?? {}), onLost });
+      return { groups: stats.map(shownGroup), uncompared: stats.uncompared, lost };
     }
     case "write_unless": {
       const unlessChanged = job.query ? topic.read(camel(job.query)) : job.version;

@@ -51,6 +51,14 @@ def shown(record, job):
     }
 
 
+def shown_group(group):
+    numbers = [
+        each and [each.count, *(f"{n:f}" for n in each[1:4]), float(each.average)] for each in group.numbers.values()
+    ]
+    time_ms = group.time and round(group.time.timestamp() * 1000)
+    return [time_ms, *group.names.values(), group.count, *numbers, *group.last.values()]
+
+
 def new_record(given):
     headers = [(name, native(data)) for name, data in given.get("headers", ())]
     return NewRecord(
@@ -138,6 +146,10 @@ def run(job):
         case "splits":
             splits = topic.splits(**job.get("query", {}))
             return {"max_parallel": splits.max_parallel, "texts": splits, "held_back": splits.held_back}
+        case "stats":
+            on_lost = (lambda e: lost.append([e.partition, e.from_offset, e.to_offset])) if job.get("on_lost") else None
+            stats = topic.stats(**job.get("query", {}), on_lost=on_lost)
+            return {"groups": [shown_group(group) for group in stats], "uncompared": stats.uncompared, "lost": lost}
         case "write_unless":
             seen = job.get("version")
             if "query" in job:

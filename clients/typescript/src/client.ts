@@ -7,13 +7,14 @@ import { exchangeFor } from "./exchange.js";
 import { Http, isDenied, segment } from "./http.js";
 import { checkedUrl, chooseLogin, type ConnectOptions, variable } from "./login.js";
 import { checkedOptions } from "./options.js";
-import { Pages } from "./pages.js";
+import { Pages, type PageSettings } from "./pages.js";
 import { Producer } from "./producer.js";
 import { Queue } from "./queue.js";
 import { Reader, type ReaderOptions, type Records } from "./read.js";
 import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
 import { compareSettings } from "./settings.js";
 import { findSplits, parseSplit, type Splits } from "./splits.js";
+import { type Question, type Stats, StatsRead } from "./stats.js";
 import { durationMs, forApi, moves, type Time, timeMs } from "./times.js";
 import { type Many, Writer } from "./write.js";
 
@@ -53,9 +54,11 @@ interface SearchOptions extends ReaderOptions {
   key?: string | number | bigint | Uint8Array | object;
   /** Finds only the bytes that `write` stores for this key. `key` also finds other spellings. */
   exactKey?: string | number | bigint | Uint8Array | object;
+  /** Conditions as the command takes them, such as "city=Oslo and sum>100". */
+  where?: string;
   /** Patterns as for a subscription, such as `[{ value: { city: ["Oslo"] } }]`. */
   filters?: object[];
-  /** How `compare` in `filters` reads texts: "point" for 1,200.5, or "comma" for 1.200,5. */
+  /** How conditions and sums read texts: "point" for 1,200.5, or "comma" for 1.200,5. */
   decimalMark?: "point" | "comma";
   partition?: number;
   /** True by default. */
@@ -75,6 +78,8 @@ export interface ReadOptions extends SearchOptions {
 
 export type SplitOptions = Omit<ReadOptions, "cursor" | "limit" | "onLost" | "split">;
 
+export type StatsOptions = Omit<ReadOptions, "cursor" | "limit" | "newestFirst" | "split"> & Question;
+
 export interface FollowOptions extends SearchOptions {
   /** Goes on after the record that gave it. Select what the first call did, or nothing. */
   cursor?: string | Uint8Array | undefined;
@@ -86,7 +91,17 @@ export interface FollowOptions extends SearchOptions {
 
 const CONNECT = ["token", "user", "password", "ca", "sign", "credentials", "timeoutMs"] as const;
 const WRITE_ALL = ["idempotencyKey", "batchBytes", "unlessChanged"] as const;
-const SELECTION = ["search", "key", "exactKey", "filters", "decimalMark", "partition", "readCommitted"] as const;
+const SELECTION = [
+  "search",
+  "key",
+  "exactKey",
+  "where",
+  "filters",
+  "decimalMark",
+  "partition",
+  "readCommitted",
+] as const;
+const QUESTION = ["by", "zone", "groupBy", "numbers", "last", "maxGroups", "maxParallel"] as const;
 const SEARCH = ["start", "cursor", ...SELECTION, "onLost", "signal"] as const;
 const RANGE = ["start", "end", ...SELECTION, "newestFirst"] as const;
 
@@ -243,6 +258,14 @@ export class Topic<V = unknown> {
     return findSplits(new Pages(this.#http, this.#path, options), this.name, this.#checked(rangeOf(options)));
   }
 
+  /** Adds up what `read` would give, in groups. A large range runs in as many splits at once as the API allows. */
+  async stats(given: StatsOptions = {}): Promise<Stats> {
+    const options = checkedOptions("stats", given, ["start", "end", ...SELECTION, ...QUESTION, "onLost", "signal"]);
+    requireValues(given);
+    const pages = (settings: PageSettings): Pages => new Pages(this.#http, this.#path, settings);
+    return new StatsRead(pages, this.name, this.#checked(rangeOf(options)), options).read();
+  }
+
   /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those; await its `ready`. */
   follow(given: FollowOptions = {}): Records<V> {
     refuse("follow", given, ["split"]);
@@ -337,7 +360,7 @@ function refuseBesideASplit(options: ReadOptions): void {
 
 /** A variable that is missing must not select more records. */
 function requireValues(given: ReadOptions | null): void {
-  for (const name of ["start", "end", "search", "key", "exactKey", "filters", "partition", "split"] as const) {
+  for (const name of ["start", "end", "search", "key", "exactKey", "where", "filters", "partition", "split"] as const) {
     if (given && name in given && (given[name] ?? null) === null) {
       throw new RangeError(
         `${name} is ${given[name] === null ? "null" : "undefined"}. To read without it, leave it out.`,
@@ -346,6 +369,9 @@ function requireValues(given: ReadOptions | null): void {
   }
   if (given?.filters !== undefined && !given.filters.length) {
     throw new RangeError("filters has no list of patterns. To read without it, leave it out.");
+  }
+  if (given?.where?.trim() === "") {
+    throw new RangeError("where has no condition. To read without it, leave it out.");
   }
   requireFields(given?.filters ?? [], "filters");
 }
@@ -383,6 +409,7 @@ function queryOf({
   search,
   key,
   exactKey,
+  where,
   filters,
   decimalMark,
   partition,
@@ -393,6 +420,7 @@ function queryOf({
     search,
     key: key === undefined ? undefined : keyText(key),
     exact_key: exactKey === undefined ? undefined : toBase64(toStored(exactKey)),
+    where,
     filters,
     decimal_mark: decimalMark,
     partition,

@@ -103,7 +103,10 @@ export class Witness {
     if (this.#isSplit) {
       return "is of a split, so it has seen only a part";
     }
-    if ((query.to ?? query.search ?? query.filters) !== undefined || query.isolation_level !== "read_committed") {
+    if (
+      (query.to ?? query.search ?? query.where ?? query.filters) !== undefined ||
+      query.isolation_level !== "read_committed"
+    ) {
       return "must be committed, and have no end, search or filters";
     }
     if (query.order && !this.#start.caught_up) {

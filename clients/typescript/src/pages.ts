@@ -11,6 +11,7 @@ export interface Page extends Progress {
   kind?: string;
   data: Fields[];
   retry_after_ms?: number;
+  max_parallel?: number;
   lost?: { partition_id: number; from_offset: number; to_offset: number }[];
   held_back?: { partition_id: number; offsets: number; may_be_in_range: boolean }[];
   uncompared?: { count: number; needs_decimal_mark?: boolean; example: { field: string; value: string } };

@@ -24,17 +24,23 @@ interface Plan extends Page {
 
 export async function findSplits(pages: Pages, topic: string, asked: Query): Promise<Splits> {
   const query = Object.fromEntries(Object.entries(asked).sort(([a], [b]) => (a < b ? -1 : 1)));
-  const fetch = async (options: Query): Promise<Plan> => (await pages.fetch({ ...query, ...options }, false)) as Plan;
-  const splitsOf = (tokens: (string | null)[], maxParallel: number, heldBack: Map<number, number>): Splits => {
+  const splitsOf = (tokens: (string | null)[], maxParallel: number, heldBack: Splits["heldBack"]): Splits => {
     const texts = tokens.map((token) => encode({ split: { topic, query, token } }));
     return Object.assign(texts, { maxParallel, heldBack });
   };
 
   // Only a page tells of the key index without a further right. With that index, splits would cost more than the chain.
-  const first = KEYS.some((name) => query[name] !== undefined) && (await fetch({ limit: 1 }));
+  const first = KEYS.some((name) => query[name] !== undefined) && (await pages.fetch({ ...query, limit: 1 }, false));
   if (first && !first.max_parallel) {
     return splitsOf([null], 1, heldBackOf(first));
   }
+  const tokens = await planTokens(pages, query);
+  return splitsOf(tokens, tokens.maxParallel, tokens.heldBack);
+}
+
+/** Returns the page token of each split. */
+export async function planTokens(pages: Pages, query: Query): Promise<Splits> {
+  const fetch = async (options: Query): Promise<Plan> => (await pages.fetch({ ...query, ...options }, false)) as Plan;
   // This plan has one split, and estimates the size of the rest.
   let plan = await fetch({ split_bytes: SMALLEST_BYTES, limit: 1 });
   const [entries, heldBack] = [[...plan.splits], heldBackOf(plan)];
@@ -46,7 +52,7 @@ export async function findSplits(pages: Pages, topic: string, asked: Query): Pro
     entries.push(...plan.splits);
   }
   const tokens = entries.sort((a, b) => a.partition_id - b.partition_id).flatMap((each) => each.page_token ?? []);
-  return splitsOf(tokens, plan.max_parallel, heldBack);
+  return Object.assign(tokens, { maxParallel: plan.max_parallel, heldBack });
 }
 
 export function parseSplit(topic: string, given: string): Cursor {

@@ -9,12 +9,15 @@ from ._queue import Queue
 from ._read import Records
 from ._records import NewRecord, Position, TopicRecord
 from ._splits import Splits
+from ._stats import Group, Numbers, Stats
 from ._write import IdempotencyKeyReused, WriteError
 
 __all__ = [
     "Conflict",
+    "Group",
     "IdempotencyKeyReused",
     "NewRecord",
+    "Numbers",
     "Position",
     "Producer",
     "Queue",
@@ -22,6 +25,7 @@ __all__ = [
     "RecordsLost",
     "Reject",
     "Splits",
+    "Stats",
     "Tidemark",
     "TidemarkError",
     "Topic",

@@ -21,6 +21,7 @@ from ._read import OnLost, Records
 from ._records import Form, Headers, NewRecord, Position, checked_form, to_base64, to_bytes
 from ._settings import compare_settings
 from ._splits import Splits, find_splits, parse_split
+from ._stats import Stats, StatsRead
 from ._times import Time, duration_ms, for_api, moves, time_ms
 from ._write import Writer
 
@@ -172,6 +173,7 @@ class Topic:
         search: str = _ALL,
         key: Any = _ALL,
         exact_key: Any = _ALL,
+        where: str = _ALL,
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
         partition: int = _ALL,
@@ -184,7 +186,8 @@ class Topic:
         """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
 
         `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
-        `decimal_mark` says how `compare` in `filters` reads texts: "point" for 1,200.5, or "comma" for 1.200,5.
+        `where` has conditions as the command takes them, such as "city=Oslo and sum>100".
+        `decimal_mark` says how conditions read texts: "point" for 1,200.5, or "comma" for 1.200,5.
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         With the `cursor` of an earlier read, it goes on from there to the present end. Select what that read did, or nothing.
         If both reads are `newest_first`, it goes on with the older records.
@@ -192,7 +195,8 @@ class Topic:
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
-        query = _query(start, search, self._keys(key, exact_key), filters, decimal_mark, partition, read_committed)
+        keys = self._keys(key, exact_key)
+        query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
         query |= _end_and_order(end, newest_first)
         if _is_given(split=split):
             _refuse_beside_a_split(query, cursor)
@@ -213,6 +217,7 @@ class Topic:
         search: str = _ALL,
         key: Any = _ALL,
         exact_key: Any = _ALL,
+        where: str = _ALL,
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
         partition: int = _ALL,
@@ -220,8 +225,43 @@ class Topic:
         read_committed: bool = True,
     ) -> Splits:
         """Cuts what `read` would give now into parts. Each is a text for `read(split=…)`, in any thread or process."""
-        query = _query(start, search, self._keys(key, exact_key), filters, decimal_mark, partition, read_committed)
+        keys = self._keys(key, exact_key)
+        query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
         return find_splits(Pages(self._http, self._path), self.name, query | _end_and_order(end, newest_first))
+
+    def stats(
+        self,
+        start: Time = _ALL,
+        end: Time = _ALL,
+        *,
+        by: Literal["minute", "hour", "day", "week", "month", "year"] | None = None,
+        zone: str = "UTC",
+        group_by: str | Sequence[str] = (),
+        numbers: str | Sequence[str] = (),
+        last: str | Sequence[str] = (),
+        max_groups: int = 100_000,
+        max_parallel: int | None = None,
+        search: str = _ALL,
+        key: Any = _ALL,
+        exact_key: Any = _ALL,
+        where: str = _ALL,
+        filters: Filters = _ALL,
+        decimal_mark: Literal["point", "comma"] | None = None,
+        partition: int = _ALL,
+        read_committed: bool = True,
+        on_lost: OnLost | None = None,
+    ) -> Stats:
+        """Adds up what `read` would give, in one group for each unit `by` and each value of the fields `group_by`.
+
+        `numbers` names the fields to add up, and `last` those to take from the record with the greatest timestamp.
+        A large range runs in as many threads as the API allows, or in `max_parallel`. More than `max_groups` are an error.
+        """
+        keys = self._keys(key, exact_key)
+        query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
+        lists = {"group_by": group_by, "numbers": numbers, "last": last}
+        fields = {name: [given] if isinstance(given, str) else list(given) for name, given in lists.items()}
+        query |= _end_and_order(end, False) | {"stats": {"by": by, "zone": str(zone), **fields}}
+        return StatsRead(self._http, self._path, self.name, query, max_groups, on_lost).read(max_parallel)
 
     def follow(
         self,
@@ -231,6 +271,7 @@ class Topic:
         search: str = _ALL,
         key: Any = _ALL,
         exact_key: Any = _ALL,
+        where: str = _ALL,
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
         partition: int = _ALL,
@@ -248,7 +289,7 @@ class Topic:
         """
         keys = self._keys(key, exact_key)
         token = "latest" if start == "latest" else None
-        query = _query(_ALL if token else start, search, keys, filters, decimal_mark, partition, read_committed)
+        query = _query(_ALL if token else start, search, keys, where, filters, decimal_mark, partition, read_committed)
         first = Cursor(self.name, query, token, {}, True)
         if cursor:
             first = parse_cursor(self.name, cursor, _fixed(query, start, _ALL))
@@ -349,6 +390,7 @@ def _query(
     start: Time,
     search: str,
     keys: dict[str, str | None],
+    where: str,
     filters: Filters,
     decimal_mark: str | None,
     partition: int,
@@ -356,11 +398,14 @@ def _query(
 ) -> dict[str, Any]:
     if _is_given(filters=filters) and not filters:
         raise ValueError("filters has no list of patterns. To read without it, leave it out.")
+    if _is_given(where=where) and not str(where).strip():
+        raise ValueError("where has no condition. To read without it, leave it out.")
     _is_given(read_committed=read_committed)
     query = {
         "from": for_api(start) if _is_given(start=start) else None,
         "search": search if _is_given(search=search) else None,
         **keys,
+        "where": None if where is _ALL else where,
         "filters": None if filters is _ALL else filters,
         "decimal_mark": decimal_mark,
         "partition": partition if _is_given(partition=partition) else None,

@@ -201,12 +201,17 @@ class Records(Iterator[TopicRecord]):
 def _check_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
     example, mark = uncompared["example"], start.query.get("decimal_mark")
     search = f"on {example['field']}" + (f" with a decimal {mark}" if mark else "")
-    if uncompared.get("needs_decimal_mark"):
-        raise TidemarkError(
-            f"Whether {example['value']!r} in {example['field']} matches depends on the decimal mark."
-            ' Add decimal_mark="point" for numbers such as 1,200.5, or "comma" for 1.200,5.'
-        )
+    require_decimal_mark(uncompared)
     warn_once(
         f"In {start.topic}, the filters {search} leave out records whose value could not be compared",
         f": {uncompared['count']} so far, such as {example['value']!r}.",
     )
+
+
+def require_decimal_mark(uncompared: dict[str, Any]) -> None:
+    if uncompared.get("needs_decimal_mark"):
+        example = uncompared["example"]
+        raise TidemarkError(
+            f"What {example['value']!r} in {example['field']} means depends on the decimal mark."
+            ' Add decimal_mark="point" for numbers such as 1,200.5, or "comma" for 1.200,5.'
+        )

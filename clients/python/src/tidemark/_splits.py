@@ -27,28 +27,34 @@ class Splits(list[str]):
 
 
 def find_splits(pages: Pages, topic: str, query: dict[str, Any]) -> Splits:
-    def fetch(**options: Any) -> Page:
-        page = pages.fetch(query | options, False)
-        assert page is not None, "nobody else can cancel these pages"
-        return page
-
     def text(token: str | None) -> str:
         return encode({"split": {"topic": topic, "query": dict(sorted(query.items())), "token": token}})
 
     # Only a page tells of the key index without a further right. With that index, splits would cost more than the chain.
-    if query.keys() & KEYS and "max_parallel" not in (first := fetch(limit=1)):
+    if query.keys() & KEYS and "max_parallel" not in (first := _fetch(pages, query, limit=1)):
         return Splits([text(None)], 1, held_back_of(first))
+    tokens = plan_tokens(pages, query)
+    return Splits(map(text, tokens), tokens.max_parallel, tokens.held_back)
+
+
+def plan_tokens(pages: Pages, query: dict[str, Any]) -> Splits:
+    """Returns the page token of each split."""
     # This plan has one split, and estimates the size of the rest.
-    plan = fetch(split_bytes=_SMALLEST_BYTES, limit=1)
+    plan = _fetch(pages, query, split_bytes=_SMALLEST_BYTES, limit=1)
     entries, held_back = list(plan["splits"]), held_back_of(plan)
     share = sum(each["bytes"] for each in entries) // (plan["max_parallel"] * _SPLITS_FOR_EACH_READER)
+    size = min(max(share, _SMALLEST_BYTES), _LARGEST_BYTES)
     while "next_page_token" in plan:
-        plan = fetch(split_bytes=min(max(share, _SMALLEST_BYTES), _LARGEST_BYTES), page_token=plan["next_page_token"])
+        plan = _fetch(pages, query, split_bytes=size, page_token=plan["next_page_token"])
         entries += plan["splits"]
     entries.sort(key=lambda each: each["partition_id"])
-    return Splits(
-        (text(each["page_token"]) for each in entries if "page_token" in each), plan["max_parallel"], held_back
-    )
+    return Splits((each["page_token"] for each in entries if "page_token" in each), plan["max_parallel"], held_back)
+
+
+def _fetch(pages: Pages, query: dict[str, Any], **options: Any) -> Page:
+    page = pages.fetch(query | options, False)
+    assert page is not None, "nobody else can cancel these pages"
+    return page
 
 
 def parse_split(topic: str, given: str) -> Cursor:

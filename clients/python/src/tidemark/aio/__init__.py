@@ -113,6 +113,9 @@ class Topic:
     async def splits(self, *arguments: Any, **options: Any) -> tidemark.Splits:
         return await _run(lambda: self._plain().splits(*arguments, **options))
 
+    async def stats(self, *arguments: Any, **options: Any) -> tidemark.Stats:
+        return await _run(lambda: self._plain().stats(*arguments, **options))
+
     def follow(self, *arguments: Any, **options: Any) -> Records:
         """With `start="latest"`, await `ready()` before you write what the follower must see."""
         return Records(lambda: self._plain().follow(*arguments, **options))

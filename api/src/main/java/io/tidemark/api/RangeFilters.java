@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 
 /** Selects the records that meet all of the parameters {@code exact_key}, {@code key}, {@code filters} and {@code search}. Thread-safe. */
 record RangeFilters(List<RecordFilter> all) implements RecordFilter {
-    /** Returns the filter for one page; empty if none of the parameters is given. */
-    static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
+    /** Returns the filter for one page; empty if none of the parameters is given. Only the last one takes records. */
+    static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas, Optional<RecordFilter> last) {
         List<RecordFilter> all = Stream.of(
                         ExactKeyFilter.of(parameters),
                         KeyFilter.of(parameters, schemas),
                         PatternFilter.of(parameters, schemas),
-                        RecordSearch.of(parameters, schemas))
+                        RecordSearch.of(parameters, schemas),
+                        last)
                 .flatMap(Optional::stream)
                 .toList();
         // A single filter keeps its id, which released page tokens depend on.
@@ -54,6 +55,11 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
             together = together == Verdict.YES || verdict == Verdict.UNCOMPARED ? verdict : together;
         }
         return together;
+    }
+
+    @Override
+    public Verdict take(int partition, StoredRecord record, Verdict verdict) {
+        return all.get(all.size() - 1).take(partition, record, verdict);
     }
 
     @Override

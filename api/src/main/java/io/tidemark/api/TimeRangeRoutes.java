@@ -20,17 +20,21 @@ import io.tidemark.api.json.RecordJson;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.api.search.Summary;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.range.CalendarBuckets;
 import io.tidemark.range.Histogram;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
+import io.tidemark.range.RecordFilter;
 import io.tidemark.range.SplitPlan;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ErrorName;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.ZoneNames;
@@ -57,6 +61,8 @@ final class TimeRangeRoutes {
 
     /** A request that waits keeps its parameters. A URL cannot be longer either. */
     private static final int MAX_WAITING_BODY_BYTES = 64 << 10;
+
+    private static final int MAX_GROUPS_BYTES = 4 << 20;
 
     private static final Map<String, RangeQuery.Order> ORDERS = Map.of(
             "time", RangeQuery.Order.TIME, "partition", RangeQuery.Order.PARTITION, "newest", RangeQuery.Order.NEWEST);
@@ -102,7 +108,7 @@ final class TimeRangeRoutes {
     private static QueryParameters parametersInBody(ApiRequest request) {
         JsonFieldReader body =
                 JsonFieldReader.of("The body", StrictJsonMapper.read(request.text()), RouteTable.RANGE_PARAMETERS);
-        return QueryParameters.ofFields(body.texts("partition", "filters"));
+        return QueryParameters.ofFields(body.texts("partition", "filters", "stats"));
     }
 
     /** A request that names no level reads committed records. But tokens never expire, and each goes on with its level. */
@@ -135,7 +141,49 @@ final class TimeRangeRoutes {
     }
 
     private ApiReply read(ApiRequest request, QueryParameters parameters) {
-        return atLevel(request, parameters, selection -> read(request, parameters, selection));
+        boolean addsUp = parameters.text("stats").isPresent();
+        return atLevel(
+                request, parameters, all -> addsUp ? addUp(request, parameters, all) : read(request, parameters, all));
+    }
+
+    private ApiReply addUp(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
+        Optional<SplitPlan.Limits> splits = splitLimits(request, parameters);
+        boolean isLimited = splits.isEmpty() && parameters.text("limit").isPresent();
+        boolean waits =
+                parameters.flag("follow") || parameters.text("max_wait_ms").isPresent();
+        if (request.answerType() != MediaType.JSON || isLimited || waits) {
+            throw parameters.invalid(
+                    "stats", "adds up all stored records: accept JSON, and leave out follow, max_wait_ms and limit");
+        }
+        try (Summary summary = summary(parameters)) {
+            RangeQuery query = query(parameters, selection, RangeQuery.Order.PARTITION, false, Optional.of(summary));
+            if (splits.isPresent()) {
+                return plan(request, parameters, query, splits.get());
+            }
+            RangePageJson json = new RangePageJson(RecordJson.of(parameters), schemas);
+            PageLimits limits =
+                    json.limits(Integer.MAX_VALUE, request.invocation().deadline());
+            RangePage page = HttpErrorConverter.valueOf(tidemark.readRange(
+                    query,
+                    parameters.text("page_token"),
+                    limits,
+                    request.invocation().beginSearch()));
+            int maxParallel = offeredWidth(request, page.readBytes());
+            return ApiReply.json(200, json.page(page, false, maxParallel, false, summary::write));
+        }
+    }
+
+    private Summary summary(QueryParameters parameters) {
+        JsonFieldReader stats = JsonFieldReader.of(
+                "stats",
+                StrictJsonMapper.read(parameters.formText("stats").orElseThrow()),
+                List.of("by", "zone", "group_by", "numbers", "last"));
+        ZoneId zone = zone(parameters.with("zone", stats.text("zone").orElse("UTC")));
+        Optional<CalendarBuckets> units = stats.choice("by", UNITS).map(unit -> new CalendarBuckets(unit, zone));
+        long maxBytes = Math.min(
+                MAX_GROUPS_BYTES,
+                parameters.number("max_bytes", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE));
+        return new Summary(stats, units, PatternFilter.mark(parameters), maxBytes, new RecordDecoder(schemas));
     }
 
     private ApiReply read(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
@@ -147,7 +195,7 @@ final class TimeRangeRoutes {
         if (follows && order == RangeQuery.Order.NEWEST) {
             throw parameters.invalid("follow", "needs another order: newest reads away from new records");
         }
-        Supplier<RangeQuery> queries = () -> query(parameters, selection, order, follows);
+        Supplier<RangeQuery> queries = () -> query(parameters, selection, order, follows, Optional.empty());
         RecordJson form = RecordJson.of(parameters);
         int limit = parameters
                 .number("limit", 1, Integer.MAX_VALUE)
@@ -276,7 +324,11 @@ final class TimeRangeRoutes {
 
     /** Returns the query for one page. */
     private RangeQuery query(
-            QueryParameters parameters, RangeSelection selection, RangeQuery.Order order, boolean follows) {
+            QueryParameters parameters,
+            RangeSelection selection,
+            RangeQuery.Order order,
+            boolean follows,
+            Optional<RecordFilter> summary) {
         Optional<Bytes> contains = parameters.text("contains").map(Bytes::utf8);
         boolean ignoresCase = parameters.flag("ignore_case");
         if (ignoresCase && contains.orElse(Bytes.EMPTY).size() > MAX_CASELESS_BYTES) {
@@ -289,7 +341,7 @@ final class TimeRangeRoutes {
                 order,
                 follows,
                 ignoresCase,
-                RangeFilters.of(parameters, schemas),
+                RangeFilters.of(parameters, schemas, summary),
                 parameters.withSpaces("contains").map(Bytes::utf8));
     }
 
@@ -307,7 +359,8 @@ final class TimeRangeRoutes {
         if (unit.isEmpty() && parameters.text("zone").isPresent()) {
             throw parameters.invalid("zone", "needs a unit, such as by=day");
         }
-        RangeQuery query = query(parameters, selection, RangeQuery.Order.PARTITION, /* follows= */ false);
+        RangeQuery query =
+                query(parameters, selection, RangeQuery.Order.PARTITION, /* follows= */ false, Optional.empty());
         Optional<String> pageToken = parameters.text("page_token");
         Optional<SplitPlan.Limits> splits = splitLimits(request, parameters);
         if (splits.isPresent()) {

@@ -19,6 +19,7 @@ import io.tidemark.cli.manage.TopicsCommand;
 import io.tidemark.cli.page.PageCommand;
 import io.tidemark.cli.records.HistogramCommand;
 import io.tidemark.cli.records.ReadCommand;
+import io.tidemark.cli.records.StatsCommand;
 import io.tidemark.cli.records.TailCommand;
 import io.tidemark.cli.records.WriteCommand;
 import io.tidemark.cli.schemas.SchemasCommand;
@@ -43,6 +44,7 @@ final class Commands {
             ReadCommand.class,
             TailCommand.class,
             HistogramCommand.class,
+            StatsCommand.class,
             TopicsCommand.class,
             ApplyCommand.class,
             GroupsCommand.class,

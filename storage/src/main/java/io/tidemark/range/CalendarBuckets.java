@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.stream.LongStream;
 
 /** One bucket for each unit of the calendar in a zone. An hour or a minute that the clocks repeat has two buckets. */
-record CalendarBuckets(ChronoUnit unit, ZoneId zone) implements Bucketing {
+public record CalendarBuckets(ChronoUnit unit, ZoneId zone) implements Bucketing {
     private static final Instant LAST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     @Override
@@ -28,6 +28,12 @@ record CalendarBuckets(ChronoUnit unit, ZoneId zone) implements Bucketing {
         }
         ZoneOffsetTransition change = zone.getRules().previousTransition(time.plusMillis(1));
         return Math.max(timestamp(truncated(time)), change == null ? 0 : timestamp(change.getInstant()));
+    }
+
+    /** Returns the edge at or before a time. Clocks that go back over midnight return to a day whose bucket has ended. */
+    public long startOfBucket(long timeMs) {
+        long start = startFor(timeMs);
+        return next(start) <= timeMs ? next(start) : start;
     }
 
     @Override

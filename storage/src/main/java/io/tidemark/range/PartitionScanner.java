@@ -468,6 +468,10 @@ final class PartitionScanner {
     private boolean test(
             LogStretch current, StoredBatch batch, StoredRecord record, boolean isTooLarge, boolean isFirst) {
         Verdict verdict = matcher.test(batch, record, isTooLarge);
+        if ((verdict == Verdict.YES || verdict == Verdict.UNKNOWN)
+                && query.filter().isPresent()) {
+            verdict = query.filter().get().take(partition, record, verdict);
+        }
         if (verdict == Verdict.UNCOMPARED) {
             uncompared = matcher.add(uncompared, record);
         } else if (verdict != Verdict.NO) {

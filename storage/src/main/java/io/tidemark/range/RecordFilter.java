@@ -41,6 +41,14 @@ public interface RecordFilter {
         return matches(record) ? Verdict.YES : Verdict.NO;
     }
 
+    /**
+     * Gets each record of a read that may enter the page, and returns its final verdict. A filter that keeps all of them
+     * out of the page gets each record once, so it can add them up.
+     */
+    default Verdict take(int partition, StoredRecord record, Verdict verdict) {
+        return verdict;
+    }
+
     /** Returns the value for which a record has got {@link Verdict#UNCOMPARED}. */
     default Optional<Uncompared.Example> uncomparedIn(StoredRecord record) {
         return Optional.empty();

@@ -122,9 +122,9 @@ public final class JsonFieldReader {
      * Returns all fields as the texts that a query string would have.
      *
      * @param list a field that may be an array; its elements are joined with commas
-     * @param json a field that may be an array or an object, which becomes its JSON
+     * @param json the fields that may be an array or an object, which becomes its JSON
      */
-    public Map<String, String> texts(String list, String json) {
+    public Map<String, String> texts(String list, String... json) {
         Map<String, String> texts = new TreeMap<>();
         node.fieldNames()
                 .forEachRemaining(name -> value(name).ifPresent(value -> {
@@ -132,7 +132,7 @@ public final class JsonFieldReader {
                         texts.put(
                                 name,
                                 value.valueStream().map(JsonNode::toString).collect(Collectors.joining(",")));
-                    } else if (value.isContainerNode() && name.equals(json)) {
+                    } else if (value.isContainerNode() && List.of(json).contains(name)) {
                         texts.put(name, StrictJsonMapper.text(value));
                     } else {
                         texts.put(

@@ -60,12 +60,23 @@ public final class RangePageJson {
 
     /** @param advisesPause whether the page has the field {@code retry_after_ms} */
     public Bytes page(RangePage page, boolean advisesPause, int maxParallel, boolean isCompacted) {
+        return page(page, advisesPause, maxParallel, isCompacted, json -> {});
+    }
+
+    /** @param more writes further fields */
+    public Bytes page(
+            RangePage page,
+            boolean advisesPause,
+            int maxParallel,
+            boolean isCompacted,
+            StrictJsonMapper.ValueWriter more) {
         return Bytes.wrap(StrictJsonMapper.write(json -> {
             json.writeStartObject();
             json.writeStringField("kind", "KafkaRecordPage");
             writeProgress(json, page, advisesPause);
             writeStart(json, page, isCompacted);
             writeOffer(json, page, maxParallel);
+            more.write(json);
             json.writeArrayFieldStart("data");
             for (RangeRecord found : page.records()) {
                 write(json, found);
@@ -128,9 +139,14 @@ public final class RangePageJson {
         if (page.uncompared().count() > 0) {
             json.writeObjectField("uncompared", uncompared(page.uncompared()));
         }
-        if (!page.lost().isEmpty()) {
-            json.writeArrayFieldStart("lost");
-            for (RangePage.LostOffsets lost : page.lost()) {
+        writeOffsets(json, "lost", page.lost());
+    }
+
+    public static void writeOffsets(JsonGenerator json, String name, List<RangePage.LostOffsets> all)
+            throws IOException {
+        if (!all.isEmpty()) {
+            json.writeArrayFieldStart(name);
+            for (RangePage.LostOffsets lost : all) {
                 json.writeStartObject();
                 json.writeNumberField("partition_id", lost.partition());
                 json.writeNumberField("from_offset", lost.from());

@@ -94,7 +94,7 @@ public final class RouteTable {
 
     /** The parameters for reading a time range, in a query or in a body. */
     public static final List<String> RANGE_PARAMETERS =
-            selectionAnd("order", "follow", "key_format", "value_format", "max_wait_ms", "max_bytes");
+            selectionAnd("order", "follow", "key_format", "value_format", "max_wait_ms", "max_bytes", "stats");
 
     private static final List<Route> OF_THE_LOG = List.of(
             onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords", WRITE_TOPIC)

@@ -28,8 +28,8 @@ public final class Comparison {
     private static final int MAX_CHARS = 400;
 
     private static final Pattern LEADING_ZERO = Pattern.compile("0\\d");
-    private static final Pattern TEXT_WITH_EXPONENT = Pattern.compile("\"[-+.,\\d]++[eE]");
-    private static final Pattern ZERO_WITH_EXPONENT = Pattern.compile("\"0[eE]\\d");
+    private static final Pattern TEXT_WITH_EXPONENT = Pattern.compile("[-+.,\\d]++[eE]");
+    private static final Pattern ZERO_WITH_EXPONENT = Pattern.compile("0[eE]\\d");
     private static final Pattern DURATION = Pattern.compile("-?\\d++(?:\\.\\d++)?+s");
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?");
     private static final Pattern YEAR = Pattern.compile("\\d{4}");
@@ -117,11 +117,7 @@ public final class Comparison {
         boolean isRead = false;
         for (String spelling : spellings) {
             DecimalMark own = spelling.startsWith("\"") ? mark : DecimalMark.UNNAMED;
-            // The airport 0E8 is no number, and neither is 1e3 if a schema calls it a text.
-            boolean isCode = operand.isNumber()
-                    && (isText ? TEXT_WITH_EXPONENT : ZERO_WITH_EXPONENT)
-                            .matcher(spelling)
-                            .lookingAt();
+            boolean isCode = operand.isNumber() && spelling.startsWith("\"") && isCode(unquoted(spelling), isText);
             Optional<Integer> order =
                     bound.isEmpty() || isCode ? Optional.empty() : order(bound, quantity(unquoted(spelling), own));
             if (isOrdering ? allows(order) : isEqual(spelling, isText, order)) {
@@ -145,6 +141,14 @@ public final class Comparison {
         return needsReading && !isRead && !shown.isBlank()
                 ? FilterResult.of(new Uncompared.Example(field, shown, operand.isNumber() ? "number" : "time"))
                 : FilterResult.of(operator.equals("!="));
+    }
+
+    /** The airport 0E8 is no number, and neither is 1e3 if a schema calls it a text. */
+    static boolean isCode(String text, boolean isText) {
+        return (text.indexOf('e') > 0 || text.indexOf('E') > 0)
+                && (isText ? TEXT_WITH_EXPONENT : ZERO_WITH_EXPONENT)
+                        .matcher(text)
+                        .lookingAt();
     }
 
     private boolean allows(Optional<Integer> order) {

@@ -65,7 +65,7 @@ public final class EventFilter implements RecordFilter {
     private static final int STEPS_PER_NAME = 4;
 
     /** Bytes of memory for each byte of a part: its text, a copy of one string, and that string in UTF-8. */
-    private static final int MEMORY_PER_BYTE = 8;
+    static final int MEMORY_PER_BYTE = 8;
 
     static final String HEADERS = "headers";
     private static final List<String> PARTS = List.of("key", "value", HEADERS);
@@ -75,7 +75,7 @@ public final class EventFilter implements RecordFilter {
             .build();
 
     /** Python writes NaN and Infinity into its JSON. A subscription keeps Lambda's rule, for which that is a text. */
-    private static final JsonFactory JSON_OF_SEARCH =
+    static final JsonFactory JSON_OF_SEARCH =
             JSON.rebuild().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
     private static final int MAX_CACHED = 1_000;

@@ -26,6 +26,9 @@ public abstract class ApiSuite {
     class FindRecords extends FindRecordsTest {}
 
     @Nested
+    class Stats extends StatsTest {}
+
+    @Nested
     class KeyIndexRoutes extends KeyIndexRoutesTest {}
 
     @Nested

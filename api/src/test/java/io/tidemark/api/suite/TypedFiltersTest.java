@@ -191,6 +191,55 @@ abstract class TypedFiltersTest {
         assertThat(answer.json().path("message").asText()).contains(hint);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        cents       | 0 250 50                  | 300
+        paid        | false true                | ``
+        state       | DONE OPEN                 | ``
+        tries       | 0 null                    | 0
+        big         | 0 18446744073709551615    | 18446744073709551615
+        rate        | 0 0.5 Infinity            | 0.5
+        items.count | [2,0] null                | 2
+        sums.net    | -1 null                   | -1
+        boxed       | 0 null                    | 0
+        due         | 2026-05-20 null           | ``
+        price       | 19.9 null                 | 19.9
+        first.count | 0 null                    | 0
+        code        | ` 7 7.0`                  | 14
+        """)
+    void statsSeeTheValuesOfProtobuf(String field, String names, String sum) {
+        producePayments();
+
+        assertAddsUp(field, names, sum);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        price   | 0.01 19.9 null    | 19.91
+        any     | 5 five {'x':5}    | 5
+        any.int | 5 null            | 5
+        any.x   | 5 null            | 5
+        born    | -1 0 7305         | 7304
+        """)
+    void statsSeeTheValuesOfAvroAndConnect(String field, String names, String sum) {
+        producePeople();
+
+        assertAddsUp(field, json(names), sum);
+    }
+
+    private void assertAddsUp(String field, String names, String sum) {
+        HttpAnswer groups = api.post(TOPIC + "/records:read", json("{'stats':{'group_by':['" + field + "']}}"));
+        HttpAnswer sums = api.post(TOPIC + "/records:read", json("{'stats':{'numbers':['" + field + "']}}"));
+
+        assertThat(groups.json()
+                        .path("groups")
+                        .valueStream()
+                        .map(group -> group.at("/group/0").asText())
+                        .sorted())
+                .containsExactly(names.split(" ", -1));
+        assertThat(sums.json().at("/groups/0/numbers/0/sum").asText()).isEqualTo(sum);
+    }
+
     private void producePayments() {
         produce(
                 "'type':'PROTOBUF','schema':" + TextNode.valueOf(json(PROTOBUF)),

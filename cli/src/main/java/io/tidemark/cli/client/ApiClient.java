@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
+import io.tidemark.client.Tidemark;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
 import io.tidemark.client.transport.HttpTransport.Answer;
@@ -128,6 +129,13 @@ public final class ApiClient {
     /** Returns a client for the schema registry of the same server. */
     public RegistryClient registry() {
         return new RegistryClient(new ApiClient(base, login, trust, Peer.REGISTRY, environment));
+    }
+
+    /** Returns the Java client for the same cluster and login. */
+    public Tidemark client() {
+        Tidemark.Builder client =
+                login.forClient().apply(Tidemark.builder().url(prefix).timeout(OUTAGE_TIME));
+        return trust.authorities().map(client::ca).orElse(client).connect();
     }
 
     public NameHints hints() {

@@ -88,7 +88,12 @@ public final class Listing {
         rows.forEach(row -> cells.add(columns.stream()
                 .map(name -> Terminal.safe(row.path(name).asText("")))
                 .toList()));
-        int[] widths = IntStream.range(0, columns.size())
+        return aligned(cells);
+    }
+
+    /** Returns a line for each row of cells. */
+    public static List<String> aligned(List<List<String>> cells) {
+        int[] widths = IntStream.range(0, cells.get(0).size())
                 .map(i -> cells.stream()
                         .mapToInt(row -> row.get(i).length())
                         .max()

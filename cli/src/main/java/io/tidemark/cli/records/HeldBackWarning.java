@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -28,6 +29,11 @@ final class HeldBackWarning {
         partitions.stream()
                 .filter(partition -> partition.heldBack() > 0)
                 .forEach(partition -> offsets.put(partition.number(), partition.heldBack()));
+    }
+
+    HeldBackWarning add(Map<Integer, Long> held) {
+        offsets.putAll(held);
+        return this;
     }
 
     boolean isEmpty() {

@@ -236,7 +236,7 @@ final class RecordPrinter {
         }
     }
 
-    private static String cell(String text) {
+    static String cell(String text) {
         return FORMULA.matcher(text).lookingAt() ? "'" + text : text;
     }
 

@@ -13,6 +13,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
@@ -38,6 +39,7 @@ final class SearchHints {
     private final String topic;
     private final ConditionOptions conditions;
     private final Set<String> hints = new LinkedHashSet<>();
+    private final List<Wanted> otherFields = new ArrayList<>();
     private boolean hasPrinted;
 
     /**
@@ -55,6 +57,12 @@ final class SearchHints {
         this.newest = new NewestRecords(api, source, range, conditions);
         this.topic = source.topic;
         this.conditions = conditions;
+    }
+
+    /** Also looks whether these fields are misspelled. */
+    SearchHints alsoFor(List<String> names) {
+        names.forEach(name -> otherFields.add(new Wanted(Condition.fullPath(name), NODES.arrayNode(), false)));
+        return this;
     }
 
     /** Prints the hints for the conditions on standard error, at the first call. */
@@ -123,7 +131,7 @@ final class SearchHints {
                 }
             }
         }
-        wantedBy("", conditions.patterns(), hasRecords)
+        Stream.concat(wantedBy("", conditions.patterns(), hasRecords), otherFields.stream())
                 .filter(field -> !field.isMet() && !explained.contains(field.path()))
                 .distinct()
                 .forEach(field -> missingField(field).or(() -> textField(field)).ifPresent(hints::add));

@@ -39,7 +39,7 @@ final class MergedPages implements SplitApi<Fields> {
         this.takesBinary = first.records().stream().noneMatch(Fields::isDecoded);
         SplitRead read = new SplitRead(
                 start.isBackward() ? SplitRead.Kind.NEWEST : SplitRead.Kind.TIME,
-                Stream.of("search", "filters", "key", "exact_key").anyMatch(query::hasNonNull),
+                Stream.of("search", "where", "filters", "key", "exact_key").anyMatch(query::hasNonNull),
                 new Answer<>(first.progress(), first.records(), first.length()),
                 start.seen(),
                 maxParallel);
@@ -76,6 +76,10 @@ final class MergedPages implements SplitApi<Fields> {
 
     @Override
     public Trouble troubleOf(RuntimeException failure) {
+        return troubleIn(failure);
+    }
+
+    static Trouble troubleIn(RuntimeException failure) {
         return failure instanceof TidemarkException refusal
                 ? Trouble.of(refusal.status(), refusal.field("error_name").asText(), refusal.isTemporary())
                 : Trouble.FINAL;

@@ -3,17 +3,22 @@ package io.tidemark.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.split.SplitScheduler;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Says which records to read or follow. Immutable. */
+/** Says which records to read, follow or add up. Immutable. */
 public final class Query {
     /** What decides the records, as the API takes it. */
     private ObjectNode selection = Json.object().put("isolation_level", "read_committed");
@@ -28,10 +33,14 @@ public final class Query {
     private long limit = Long.MAX_VALUE;
     private Duration maxWait = Duration.ZERO;
     private boolean keepsTrying;
-    private int maxParallel = 1;
+    private Optional<Integer> maxParallel = Optional.empty();
     private Consumer<RecordsLostException> onLost = lost -> {
         throw lost;
     };
+
+    int maxGroups = 100_000;
+    Consumer<String> onWarning = text -> Api.LOG.log(Level.WARNING, text);
+    Consumer<SplitScheduler.Progress> onProgress = progress -> {};
 
     private Query() {}
 
@@ -108,6 +117,19 @@ public final class Query {
                 .orElseThrow(() -> new IllegalArgumentException("A read cannot select the records without a key."));
     }
 
+    /** @param conditions as the command {@code read --where} takes them, such as "city=Oslo and sum>100" */
+    public Query where(String conditions) {
+        if (given(conditions, "where").isBlank()) {
+            throw new IllegalArgumentException("where has no condition. To read without it, leave it out.");
+        }
+        return with(copy -> copy.selection.put("where", conditions));
+    }
+
+    /** Sets parameters of the HTTP API that have no method here, such as {@code ignore_case}. */
+    public Query parameters(Map<String, String> parameters) {
+        return with(copy -> parameters.forEach((name, value) -> copy.selection.put(name, given(value, name))));
+    }
+
     /** @param json patterns as for a subscription, such as <code>[{"value":{"city":["Oslo"]}}]</code> */
     public Query filters(String json) {
         try {
@@ -122,7 +144,7 @@ public final class Query {
         }
     }
 
-    /** @param mark how {@code compare} in the filters reads texts: "point" for 1,200.5, or "comma" for 1.200,5 */
+    /** @param mark how conditions and sums read texts: "point" for 1,200.5, or "comma" for 1.200,5 */
     public Query decimalMark(String mark) {
         return with(copy -> copy.selection.put("decimal_mark", mark));
     }
@@ -182,11 +204,51 @@ public final class Query {
         if (maxRequests < 1) {
             throw new IllegalArgumentException("The number of parallel requests must be 1 or more.");
         }
-        return with(copy -> copy.maxParallel = maxRequests);
+        return with(copy -> copy.maxParallel = Optional.of(maxRequests));
     }
 
-    int maxParallel() {
-        return maxParallel;
+    /** Lets {@link Topic#stats} group by "minute", "hour", "day", "week", "month" or "year". */
+    public Query by(String unit, ZoneId zone) {
+        return with(copy ->
+                copy.selection.withObjectProperty("stats").put("by", unit).put("zone", zone.getId()));
+    }
+
+    /** Lets {@code stats} group by these fields, which are named as in conditions. */
+    public Query groupBy(String... fields) {
+        return withFields("group_by", fields);
+    }
+
+    /** Asks {@code stats} for the sum, the average and the extremes of these fields. */
+    public Query numbers(String... fields) {
+        return withFields("numbers", fields);
+    }
+
+    /** Asks {@code stats} for these fields of the record with the greatest timestamp in each group. */
+    public Query last(String... fields) {
+        return withFields("last", fields);
+    }
+
+    private Query withFields(String list, String... fields) {
+        return with(copy -> List.of(fields).forEach(copy.selection.withArray("/stats/" + list)::add));
+    }
+
+    /** Allows {@code stats} this many groups, in place of 100,000. With more, it fails. */
+    public Query maxGroups(int groups) {
+        return with(copy -> copy.maxGroups = groups);
+    }
+
+    /** Takes the sentence in which {@code stats} counts the values that are no numbers. Without it, that is logged. */
+    public Query onWarning(Consumer<String> listener) {
+        return with(copy -> copy.onWarning = listener);
+    }
+
+    /** Is told several times a second how far a large {@code stats} is. */
+    public Query onProgress(Consumer<SplitScheduler.Progress> listener) {
+        return with(copy -> copy.onProgress = listener);
+    }
+
+    int maxParallel(int unlessGiven) {
+        return maxParallel.orElse(unlessGiven);
     }
 
     boolean keepsTrying() {
@@ -201,10 +263,10 @@ public final class Query {
         return split.isPresent();
     }
 
-    void requireSplittable() {
+    void requireWhole(String call) {
         if (cursor.isPresent() || isSplit() || limit < Long.MAX_VALUE) {
             String option = cursor.isPresent() ? "cursor" : isSplit() ? "split" : "limit";
-            throw new IllegalArgumentException("splits takes no " + option + ". Give it only to read.");
+            throw new IllegalArgumentException(call + " takes no " + option + ". Give it only to read.");
         }
         requireRead();
     }
@@ -267,6 +329,9 @@ public final class Query {
         copy.keepsTrying = keepsTrying;
         copy.maxParallel = maxParallel;
         copy.onLost = onLost;
+        copy.maxGroups = maxGroups;
+        copy.onWarning = onWarning;
+        copy.onProgress = onProgress;
         change.accept(copy);
         return copy;
     }

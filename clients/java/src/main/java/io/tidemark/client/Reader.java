@@ -149,7 +149,7 @@ final class Reader implements Iterator<TopicRecord> {
         ObjectNode request = request(start, left);
         page.map(Current::page)
                 .filter(last -> splitsAfter(last, left))
-                .ifPresent(last -> pages.split(request, last, start, query.maxParallel()));
+                .ifPresent(last -> pages.split(request, last, start, query.maxParallel(1)));
         Optional<Page> fetched = pages.isSplit()
                 ? pages.merge(request, left)
                 : pages.fetch(request, start.token().isPresent() && !start.isLatest());
@@ -160,7 +160,7 @@ final class Reader implements Iterator<TopicRecord> {
     private boolean splitsAfter(Page last, long wanted) {
         return pages.maySplit()
                 && SplitRead.isWorthIt(
-                        last.progress(), skipped > 0 ? 0 : last.records().size(), wanted, query.maxParallel());
+                        last.progress(), skipped > 0 ? 0 : last.records().size(), wanted, query.maxParallel(1));
     }
 
     /** The cursor moves into a page only when the program knows what was lost before it. */
@@ -171,13 +171,8 @@ final class Reader implements Iterator<TopicRecord> {
             long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
-        JsonNode uncompared = fetched.progress().path("uncompared");
-        if (uncompared.has("needs_decimal_mark")) {
-            throw new TidemarkException("Whether " + uncompared.at("/example/value") + " in "
-                    + uncompared.at("/example/field").asText() + " matches depends on the decimal mark."
-                    + " Add decimalMark(\"point\") for numbers such as 1,200.5, or \"comma\" for 1.200,5.");
-        }
-        Warnings.ifUncompared(start, uncompared);
+        requireDecimalMark(fetched.progress());
+        Warnings.ifUncompared(start, fetched.progress().path("uncompared"));
         if (fetched.progress().has("end_offsets")) {
             heldBack = fetched.heldBack();
         }
@@ -201,6 +196,14 @@ final class Reader implements Iterator<TopicRecord> {
         // each later step of a scroll would fetch a full page again.
         boolean hasLimit = (skipped == 0 || start.isBackward()) && wanted <= Integer.MAX_VALUE;
         return hasLimit ? request.put("limit", Math.max(wanted, skipped)) : request;
+    }
+
+    static void requireDecimalMark(JsonNode page) {
+        if (page.path("uncompared").has("needs_decimal_mark")) {
+            throw new TidemarkException("What " + page.at("/uncompared/example/value") + " in "
+                    + page.at("/uncompared/example/field").asText() + " means depends on the decimal mark."
+                    + " Add decimalMark(\"point\") for numbers such as 1,200.5, or \"comma\" for 1.200,5.");
+        }
     }
 
     private void lose(Cursor start, int partition, long from, long to, String reason) {

@@ -215,8 +215,14 @@ public final class Topic {
 
     /** Cuts what {@link #read} would give now into parts. Each is a text for {@link Query#split}, in any thread or process. */
     public Splits splits(Query query) {
-        query.requireSplittable();
+        query.requireWhole("splits");
         return Splits.find(new Pages(api, path, query, /* follows= */ false), firstCursor(query, false));
+    }
+
+    /** Adds up the records of the query in groups. A large range runs in as many splits at once as the API allows. */
+    public Stats stats(Query query) {
+        query.requireWhole("stats");
+        return new StatsRead(api, path, checkedCursor(query, false), query).read();
     }
 
     /** Works like {@link #read}, and goes on with new records until the thread is interrupted, or the records are closed. */
@@ -226,6 +232,13 @@ public final class Topic {
     }
 
     private Cursor firstCursor(Query query, boolean follows) {
+        if (query.has("stats")) {
+            throw new IllegalArgumentException("Only stats takes by, groupBy, numbers and last.");
+        }
+        return checkedCursor(query, follows);
+    }
+
+    private Cursor checkedCursor(Query query, boolean follows) {
         if (query.has("exact_key") && (query.has("key") || encoding.keySubject().isPresent())) {
             throw new IllegalArgumentException("exactKey goes neither with key, nor with a key that has a schema.");
         }

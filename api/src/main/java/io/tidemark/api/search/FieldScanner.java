@@ -1,0 +1,173 @@
+package io.tidemark.api.search;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.record.Decoded;
+import io.tidemark.schemas.record.RecordDecoder;
+import io.tidemark.schemas.record.RecordPart;
+import io.tidemark.schemas.record.ValueType;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Finds some fields in each record. They mean what they mean in an {@link EventFilter}. Used by one thread. */
+final class FieldScanner {
+    private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08\\x0e-\\x1a]");
+
+    /** It remembers up to 6,000 names, and so does not build them for each record. */
+    private final JsonFactory parsers = EventFilter.JSON_OF_SEARCH
+            .rebuild()
+            .enable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNameLength(1_000).build())
+            .build();
+
+    private final List<FieldValue> fields;
+    private final RecordDecoder decoder;
+    private final Map<String, Place> places = new HashMap<>();
+    private final Place key;
+    private final Place value;
+    private final Place headers;
+    private Bytes part = Bytes.EMPTY;
+
+    /** A place on the path of a field. It leads to each later place, because one name can have dots. */
+    private record Place(List<FieldValue> fields, Map<String, Place> later) {}
+
+    FieldScanner(List<FieldValue> fields, RecordDecoder decoder) {
+        this.fields = fields;
+        this.decoder = decoder;
+        this.key = place("key");
+        this.value = place("value");
+        this.headers = place("headers");
+    }
+
+    private Place place(String path) {
+        Map<String, Place> later = new HashMap<>();
+        for (String whole : fields.stream().map(field -> field.path + ".").toList()) {
+            for (int end = path.length(); whole.startsWith(path + ".") && (end = whole.indexOf('.', end + 1)) > 0; ) {
+                String next = whole.substring(0, end);
+                later.put(next.substring(path.length() + 1), places.containsKey(next) ? places.get(next) : place(next));
+            }
+        }
+        Place place = new Place(
+                fields.stream().filter(field -> field.path.equals(path)).toList(), later);
+        places.put(path, place);
+        return place;
+    }
+
+    /** Gives each field the values of this record. Returns false if its JSON is beyond the limits of the parser. */
+    boolean read(StoredRecord record) {
+        fields.forEach(FieldValue::clear);
+        for (RecordHeader header : headers.later().isEmpty() ? List.<RecordHeader>of() : record.headers()) {
+            Optional.ofNullable(headers.later().get(header.name()))
+                    .ifPresent(place -> header.value().ifPresent(bytes -> addText(place, bytes)));
+        }
+        return read(key, RecordPart.KEY, record) && read(value, RecordPart.VALUE, record);
+    }
+
+    private boolean read(Place root, RecordPart name, StoredRecord record) {
+        if ((root.later().isEmpty() && root.fields().isEmpty())
+                || name.of(record).isEmpty()) {
+            return true;
+        }
+        Optional<Bytes> decoded = decoder.decode(name, record).flatMap(Decoded::json);
+        part = decoded.orElse(name.of(record).get());
+        try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
+            memory.growTo((long) EventFilter.MEMORY_PER_BYTE * part.size());
+            // The key 1.10 is a text, although it could be JSON.
+            boolean mayBeJson = decoded.isPresent() || (!part.isEmpty() && "{[\" \t\r\n".indexOf(part.at(0)) >= 0);
+            if (!mayBeJson || !scanWhole(root, decoded.isPresent() ? decoder.typeOf(name, record) : ValueType.ANY)) {
+                root.fields().forEach(FieldValue::clear);
+                root.later().values().forEach(place -> place.fields().forEach(FieldValue::clear));
+                addText(root, part);
+            }
+            return true;
+        } catch (StreamConstraintsException e) {
+            return false;
+        }
+    }
+
+    /** Returns false if the part is not JSON up to its end. */
+    private boolean scanWhole(Place root, ValueType type) throws StreamConstraintsException {
+        try (JsonParser json = parsers.createParser(part.toByteArray())) {
+            return json.nextToken() != null
+                    && scan(json, root, type, /* isElement= */ false).nextToken() == null;
+        } catch (StreamConstraintsException e) {
+            throw e;
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    /** Bytes that are no text get the form that the parameter {@code key} takes. */
+    private static void addText(Place place, Bytes bytes) {
+        for (FieldValue field : place.fields()) {
+            String text = StrictUtf8Codec.decode(bytes.toByteArray())
+                    .filter(plain -> !BINARY.matcher(plain).find())
+                    .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(bytes.toByteArray()));
+            field.add(text, /* isQuoted= */ true, ValueType.ANY);
+        }
+    }
+
+    /** Reads the current value to its end. A sum takes the elements of an array, and any other field the whole array. */
+    private JsonParser scan(JsonParser json, Place place, ValueType type, boolean isElement) throws IOException {
+        JsonToken first = json.currentToken();
+        int from = first.isScalarValue() || place.fields().isEmpty()
+                ? 0
+                : (int) json.currentTokenLocation().getByteOffset();
+        if (first == JsonToken.START_OBJECT) {
+            scanObject(json, place, type, isElement);
+        }
+        while (first == JsonToken.START_ARRAY && json.nextToken() != JsonToken.END_ARRAY) {
+            scan(json, place, type.element(), /* isElement= */ true);
+        }
+        for (FieldValue field : place.fields()) {
+            if (field.isSummed ? first == JsonToken.START_ARRAY : isElement) {
+                continue;
+            }
+            if (first.isScalarValue()) {
+                field.add(json.getText(), first == JsonToken.VALUE_STRING || json.isNaN(), type);
+            } else if (!type.isWrapper()) {
+                String whole = part.slice(
+                                from, (int) json.currentTokenLocation().getByteOffset() + 1 - from)
+                        .utf8();
+                field.addSpelled(type.decode(whole).orElse(whole), ValueType.ANY);
+            }
+        }
+        return json;
+    }
+
+    private void scanObject(JsonParser json, Place place, ValueType type, boolean isElement) throws IOException {
+        // The JSON of Protobuf leaves out a field with its zero.
+        Map<String, Place> unseen = type.equals(ValueType.ANY) ? Map.of() : new HashMap<>(place.later());
+        for (String name; (name = json.nextFieldName()) != null; ) {
+            Place inner = place.later().get(name);
+            json.nextToken();
+            if (inner == null && !type.isWrapper()) {
+                json.skipChildren();
+                continue;
+            }
+            scan(json, inner == null ? place : inner, type.field(name), inner == null && isElement);
+            if (!unseen.isEmpty()) {
+                unseen.remove(name);
+            }
+        }
+        unseen.forEach((name, inner) -> type.field(name)
+                .unset()
+                .ifPresent(zero -> inner.fields().forEach(field -> field.addSpelled(zero, type.field(name)))));
+    }
+}

@@ -1,0 +1,229 @@
+package io.tidemark.api.search;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.api.json.RangePageJson;
+import io.tidemark.api.search.FieldValue.Total;
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.range.CalendarBuckets;
+import io.tidemark.range.RangePage.LostOffsets;
+import io.tidemark.range.RecordFilter;
+import io.tidemark.range.Uncompared.Example;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.record.RecordDecoder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds up the records that the other filters of one page select. No record enters the page, so its token never steps back
+ * before an added one. The page must have the order PARTITION, in which one thread calls it at a time, with rising offsets.
+ */
+public final class Summary implements RecordFilter, AutoCloseable {
+    private static final int MAX_FIELDS = 10;
+    private static final int MAX_FIELD_CHARS = 200;
+    private static final int MAX_NAME_CHARS = 1_000;
+
+    /** So much JSON has the memory of the page's records. The rest needs spare {@link WorkMemory}, or the page ends. */
+    private static final int STEP_BYTES = 512 << 10;
+
+    /** The most bytes for a group or a part of it, and for a character, in the answer of a function, which escapes JSON. */
+    private static final int PART_BYTES = 110;
+
+    private static final int CHAR_BYTES = 7;
+    private static final int HEAP_PER_BYTE = 4;
+
+    private final String id;
+    private final Optional<CalendarBuckets> units;
+    private final List<FieldValue> names;
+    private final List<FieldValue> numbers;
+    private final List<FieldValue> lasts;
+    private final FieldScanner scanner;
+    private final long maxBytes;
+    private final Map<List<@Nullable Object>, Group> groups = new HashMap<>();
+    private final List<LostOffsets> tooLarge = new ArrayList<>();
+    private Optional<Example> unread = Optional.empty();
+    private long sizeBytes;
+    private long spareBytes;
+    private long unitFromMs;
+    private long unitToMs;
+
+    private final class Group {
+        final Total[] totals = numbers.stream().map(any -> Total.NONE).toArray(Total[]::new);
+        long count;
+        Last last = Last.NONE;
+    }
+
+    private record Last(long timeMs, int partition, long offset, List<String> values, long chars) {
+        static final Last NONE = new Last(Long.MIN_VALUE, 0, 0, List.of(), 0);
+    }
+
+    /** @param stats the parameter of that name */
+    public Summary(
+            JsonFieldReader stats,
+            Optional<CalendarBuckets> units,
+            DecimalMark mark,
+            long maxBytes,
+            RecordDecoder decoder) {
+        this.units = units;
+        this.maxBytes = maxBytes;
+        this.names = fields(stats, "group_by", mark);
+        this.numbers = fields(stats, "numbers", mark);
+        this.lasts = fields(stats, "last", mark);
+        this.scanner = new FieldScanner(
+                Stream.of(names, numbers, lasts).flatMap(List::stream).toList(), decoder);
+        this.id = "STATS " + units.map(CalendarBuckets::id).orElse("") + mark
+                + Stream.of("group_by", "numbers", "last")
+                        .map(list -> stats.list(list, MAX_FIELDS))
+                        .toList();
+    }
+
+    private static List<FieldValue> fields(JsonFieldReader stats, String list, DecimalMark mark) {
+        return stats.list(list, MAX_FIELDS).stream()
+                .map(name -> Optional.ofNullable(name.textValue())
+                        .filter(text -> !text.isEmpty() && text.length() <= MAX_FIELD_CHARS)
+                        .orElseThrow(
+                                () -> stats.invalid(list, "needs names of 1 to " + MAX_FIELD_CHARS + " characters")))
+                .map(name -> new FieldValue(name, list.equals("numbers"), mark))
+                .toList();
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public boolean matches(StoredRecord record) {
+        return true;
+    }
+
+    @Override
+    public Verdict test(StoredRecord record, boolean isTooLarge) {
+        return isTooLarge && names.size() + numbers.size() + lasts.size() > 0 ? Verdict.UNKNOWN : Verdict.YES;
+    }
+
+    @Override
+    public Verdict take(int partition, StoredRecord record, Verdict verdict) {
+        unread = Optional.empty();
+        if (verdict != Verdict.YES || !scanner.read(record) || !add(partition, record)) {
+            tooLarge.add(new LostOffsets(partition, record.offset(), record.offset() + 1));
+            sizeBytes += PART_BYTES;
+            unread = Optional.of(new Example("value", "(too large)", "number"));
+        }
+        long missing = missingBytes();
+        spareBytes += missing > 0 && WorkMemory.PROCESS.tryTakeSpare(missing + STEP_BYTES) ? missing + STEP_BYTES : 0;
+        return unread.isPresent() ? Verdict.UNCOMPARED : Verdict.NO;
+    }
+
+    private long missingBytes() {
+        return HEAP_PER_BYTE * (sizeBytes - STEP_BYTES) - spareBytes;
+    }
+
+    /** Returns false, and adds nothing, if a name or the last values are too long. */
+    private boolean add(int partition, StoredRecord record) {
+        @Nullable Object[] key = new Object[names.size() + 1];
+        key[0] = units.isEmpty() || record.timestampMs() < 0 ? null : unitOf(record.timestampMs());
+        int nameChars = 0;
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i).name();
+            if (names.get(i).chars > FieldValue.MAX_CHARS || (name != null && name.length() > MAX_NAME_CHARS)) {
+                return false;
+            }
+            key[i + 1] = name;
+            nameChars += 2 + (name == null ? 0 : name.length());
+        }
+        long lastChars = lasts.isEmpty()
+                ? 0
+                : lasts.stream().mapToLong(field -> field.chars + 2).sum();
+        if (lastChars > FieldValue.MAX_CHARS) {
+            return false;
+        }
+        Group group = groups.computeIfAbsent(Arrays.asList(key), any -> new Group());
+        sizeBytes += group.count++ > 0
+                ? 0
+                : CHAR_BYTES * nameChars + PART_BYTES * (numbers.size() + (lasts.isEmpty() ? 1 : 2));
+        for (int i = 0; i < numbers.size(); i++) {
+            Total before = group.totals[i];
+            group.totals[i] = before.plus(numbers.get(i).total);
+            // The sum can have the digits of both extremes.
+            sizeBytes += 4L * (group.totals[i].digits() - before.digits());
+            Optional<Example> other = numbers.get(i).unread;
+            unread = unread.isEmpty() || other.filter(Example::needsDecimalMark).isPresent() ? other : unread;
+        }
+        if (!lasts.isEmpty() && record.timestampMs() >= group.last.timeMs()) {
+            // These values are JSON in a text, so they are escaped once more.
+            sizeBytes += 2 * CHAR_BYTES * (lastChars - group.last.chars());
+            List<String> values = lasts.stream().map(FieldValue::json).toList();
+            group.last = new Last(record.timestampMs(), partition, record.offset(), values, lastChars);
+        }
+        return true;
+    }
+
+    private Long unitOf(long timeMs) {
+        if (timeMs < unitFromMs || timeMs >= unitToMs) {
+            unitFromMs = units.orElseThrow().startOfBucket(timeMs);
+            unitToMs = units.orElseThrow().endFor(unitFromMs, unitFromMs);
+        }
+        return unitFromMs;
+    }
+
+    @Override
+    public Optional<Example> uncomparedIn(StoredRecord record) {
+        return unread;
+    }
+
+    @Override
+    public boolean isSpent() {
+        return sizeBytes >= maxBytes || missingBytes() > 0;
+    }
+
+    /** Writes its fields of the page. */
+    public void write(JsonGenerator json) throws IOException {
+        RangePageJson.writeOffsets(json, "too_large", tooLarge);
+        json.writeArrayFieldStart("groups");
+        for (Map.Entry<List<@Nullable Object>, Group> group : groups.entrySet()) {
+            json.writeTree(json(group.getKey(), group.getValue()));
+        }
+        json.writeEndArray();
+    }
+
+    private ObjectNode json(List<@Nullable Object> key, Group group) {
+        ObjectNode json = StrictJsonMapper.object();
+        Optional.ofNullable((Long) key.get(0)).ifPresent(timeMs -> json.put("time", timeMs));
+        ArrayNode totals = json.putPOJO("group", key.subList(1, key.size()))
+                .put("count", group.count)
+                .putArray("numbers");
+        for (Total total : group.totals) {
+            ObjectNode entry = totals.addObject().put("count", total.count());
+            if (total.count() > 0) {
+                entry.put("sum", FieldValue.text(total.sum()))
+                        .put("min", FieldValue.text(total.min()))
+                        .put("max", FieldValue.text(total.max()));
+            }
+        }
+        if (!lasts.isEmpty()) {
+            Last last = group.last;
+            json.putObject("last")
+                    .put("timestamp", last.timeMs())
+                    .put("partition_id", last.partition())
+                    .put("offset", last.offset())
+                    .putPOJO("values", last.values());
+        }
+        return json;
+    }
+
+    @Override
+    public void close() {
+        WorkMemory.PROCESS.releaseSpare(spareBytes);
+    }
+}

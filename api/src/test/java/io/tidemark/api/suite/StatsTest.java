@@ -1,0 +1,329 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.net.URLEncoder;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the parameter {@code stats} of a read. In JSON, ' stands for ". */
+abstract class StatsTest {
+    private static final String TOPIC = TOPICS + "/wide";
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient();
+
+    @BeforeEach
+    void createTopic() {
+        AwkwardRecords.createTopic(api.tidemark(), "wide");
+    }
+
+    @Test
+    void pageHasTheGroupsOfTheMatchesAndNoRecord() {
+        append("{'site':'oslo','d':'a','t':0.1}", "{'site':'oslo','d':'a','t':0.2}", "{'site':'rome','d':'a','t':9}");
+        String stats = "{'by':'hour','group_by':['d'],'numbers':['t','none'],'last':['t']}";
+
+        JsonNode page = ask("'where':'site=oslo','stats':" + stats);
+
+        assertThat(page.path("data")).isEmpty();
+        assertThat(page.path("groups")).hasToString(json("""
+            [{'time':0,'group':['a'],'count':2,'numbers':[{'count':2,'sum':'0.3','min':'0.1','max':'0.2'},{'count':0}],\
+            'last':{'timestamp':1000,'partition_id':0,'offset':1,'values':['0.2']}}]\
+            """));
+        assertThat(api.get(TOPIC + "/records?where=site=oslo&stats=" + URLEncoder.encode(json(stats), UTF_8))
+                        .json())
+                .isEqualTo(page);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {'a':{'n':7.50}}                    | 7.5       | 7.5   | 0
+        {'a.n':1e3}                         | 1000      | 1000  | 0
+        {'a':{'n':-0.0}}                    | 0         | 0     | 0
+        {'\\u0061':{'n':'1.10'}}            | 1.10      | 1.1   | 0
+        {'a':{'n':'1,200.00'}}              | 1,200.00  | 1200  | 0
+        {'a':{'n':[1,[2],'3',null]}}        | [1,[2],'3',null] | 6 | 0
+        {'a':[{'n':1},{'m':5},{'n':2}]}     | [1,2]     | 3     | 0
+        {'a':{'n':1,'n':2}}                 | [1,2]     | 3     | 0
+        {'a':{'n':[4,'n/a']}}               | [4,'n/a'] | 4     | 1
+        {'a':{'n':{'x':1}}}                 | {'x':1}   | ``    | 1
+        {'a':{'n':true}}                    | true      | ``    | 1
+        {'a':{'n':'0E8'}}                   | 0E8       | ``    | 1
+        {'a':{'n':NaN}}                     | NaN       | ``    | 1
+        {'a':{'n':1e401}}                   | 1e401     | ``    | 1
+        {'a':{'n':1e99999999999}}           | 1e99999999999 | `` | 1
+        {'a':{'n':''}}                      | ``        | ``    | 0
+        {'a':{'n':null}}                    |           | ``    | 0
+        {'n':1,'b':{'a':{'n':1}}}           |           | ``    | 0
+        {'a':{'n':1}} and more              |           | ``    | 0
+        {'a':{'n':1},'b':                   |           | ``    | 0
+        a.n=1                               |           | ``    | 0
+        """)
+    void fieldGivesANameAndNumbers(String value, String name, String sum, int uncompared) {
+        append(value);
+
+        JsonNode page = ask("'stats':{'group_by':['a.n'],'numbers':['a.n']}");
+
+        assertThat(page.at("/groups/0/group/0").textValue()).isEqualTo(name == null ? null : json(name));
+        assertThat(page.at("/groups/0/count").asInt()).isOne();
+        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo(sum);
+        assertThat(page.at("/uncompared/count").asInt()).isEqualTo(uncompared);
+    }
+
+    @Test
+    void spellingsOfANumberAreOneGroupAndRepeatedFieldsAreEachAnswered() {
+        append("{'id':7}", "{'id':7.0}", "{'id':'7'}");
+
+        assertThat(ask("'stats':{'group_by':['id','value.id'],'numbers':['id','id']}")
+                        .path("groups"))
+                .hasToString(json("""
+                    [{'group':['7','7'],'count':3,'numbers':[{'count':3,'sum':'21','min':'7','max':'7'},\
+                    {'count':3,'sum':'21','min':'7','max':'7'}]}]\
+                    """));
+    }
+
+    @Test
+    void keysHeadersAndWholeValuesAreFields() {
+        List<RecordHeader> headers = List.of(header("a.b", "web"), header("n", "1"), header("n", "2"));
+        append(Stream.of(Bytes.utf8("1.10"), Bytes.utf8("\"tea\""), Bytes.wrap(new byte[] {0, 42}))
+                .map(key -> new NewRecord(1, Optional.of(key), Optional.of(Bytes.utf8("21.5")), headers)));
+
+        JsonNode groups = ask("'stats':{'group_by':['key','headers.a.b'],'numbers':['value','headers.n']}")
+                .path("groups");
+
+        assertThat(groups.findValues("group").stream().map(JsonNode::toString))
+                .containsExactlyInAnyOrder(
+                        json("['1.10','web']"), json("['tea','web']"), json("['base64:ACo=','web']"));
+        assertThat(groups.path(0).findValuesAsText("sum")).containsExactly("21.5", "3");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        null    | 5     | true
+        'point' | 1205  | false
+        'comma' | 6.2   | false
+        """)
+    void numberWithACommaNeedsItsMark(String mark, String sum, boolean needsMark) {
+        append("{'n':'n/a'}", "{'n':['£1','1,200','£2']}", "{'n':5}");
+
+        JsonNode page = ask("'decimal_mark':" + mark + ",'stats':{'numbers':['n','other']}");
+
+        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo(sum);
+        assertThat(page.at("/uncompared/count").asInt()).isEqualTo(2);
+        assertThat(page.at("/uncompared/needs_decimal_mark").asBoolean()).isEqualTo(needsMark);
+        assertThat(page.at("/uncompared/example/value").asText()).isEqualTo(needsMark ? "1,200" : "n/a");
+    }
+
+    @Test
+    void recordThatAConditionCannotCompareIsInNoGroup() {
+        append("{'n':'n/a'}", "{'n':5}");
+
+        JsonNode page = ask("'where':'n>1','stats':{}");
+
+        assertThat(page.at("/groups/0/count").asInt()).isOne();
+        assertThat(page.at("/uncompared/example/value").asText()).isEqualTo("n/a");
+    }
+
+    @Test
+    void lastGoesByTimestampAndThenByOffsetAndATombstoneHasNull() {
+        append(Stream.of(
+                record(9, "a", "{'t':1}"),
+                record(9, "a", "{'t':[2.50,'x']}"),
+                record(3, "a", "{'t':3}"),
+                record(1, "b", "{'t':4}"),
+                new NewRecord(2, Optional.of(Bytes.utf8("b")), Optional.empty(), List.of())));
+
+        JsonNode groups = ask("'stats':{'group_by':['key'],'last':['t']}").path("groups");
+
+        assertThat(groups.valueStream()
+                        .map(group -> group.at("/group/0").asText()
+                                + group.at("/last/values/0").asText()))
+                .containsExactlyInAnyOrder(json("a[2.50,'x']"), "bnull");
+    }
+
+    @Test
+    void dayThatTheClocksReturnToHasTheSameGroupInAnyOrderOfRecords() {
+        // At 00:01 of 7 November 2010, the clocks of St. John's went back to 23:01.
+        append(Stream.of("2010-11-07T03:00:00Z", "2010-11-07T02:00:00Z", "2010-11-07T03:00:00Z", "2010-11-07T09:00:00Z")
+                .map(time -> record(Instant.parse(time).toEpochMilli(), "k", "{}")));
+
+        JsonNode groups = ask("'stats':{'by':'day','zone':'America/St_Johns'}").path("groups");
+
+        assertThat(groups.valueStream()
+                        .map(group -> Instant.ofEpochMilli(group.path("time").asLong()) + " " + group.path("count")))
+                .containsExactlyInAnyOrder("2010-11-06T02:30:00Z 1", "2010-11-07T02:30:00Z 3");
+    }
+
+    @Test
+    void recordThatIsTooLargeIsNamedAndCountsOnlyWithoutFields() {
+        append("{'g':'" + "x".repeat(7_000_000) + "'}", "{'g':'" + "x".repeat(1_001) + "'}", "{'g':'a'}");
+
+        JsonNode page = ask("'stats':{'group_by':['g']}");
+
+        assertThat(page.path("groups").findValuesAsText("count")).containsExactly("1");
+        assertThat(page.path("too_large").findValuesAsText("from_offset")).containsExactly("0", "1");
+        assertThat(page.at("/uncompared/count").asInt()).isEqualTo(2);
+        assertThat(ask("'stats':{}").at("/groups/0/count").asInt()).isEqualTo(3);
+        assertThat(ask("'contains':'a','stats':{}").path("too_large")).hasSize(1);
+    }
+
+    @Test
+    void pagesThatEndInsideABatchAddEachRecordOnce() {
+        append(IntStream.range(0, 40).mapToObj(i -> record(i, "k" + i % 7, "{'n':" + i + "}")));
+
+        List<JsonNode> pages = pages("'max_bytes':600,'stats':{'group_by':['key'],'numbers':['n']}");
+
+        assertThat(pages).hasSizeGreaterThan(3);
+        assertThat(pages.stream()
+                        .flatMap(page -> page.findValues("sum").stream())
+                        .mapToInt(JsonNode::asInt)
+                        .sum())
+                .isEqualTo(40 * 39 / 2);
+    }
+
+    @Test
+    void groupsEndTheirPageWithinTheLimitOfAFunctionAndGiveTheirMemoryBack() {
+        String controls = "\\u0001".repeat(990);
+        append(IntStream.range(0, 800).mapToObj(i -> record(i, "k", "{'g':'" + i + controls + "'}")));
+        long usedBytes = WorkMemory.PROCESS.budget().usedBytes();
+
+        List<JsonNode> pages = pages("'stats':{'group_by':['g'],'last':['g']}");
+
+        assertThat(pages).hasSizeGreaterThan(3).allMatch(page -> page.toString().length() < 4 << 20);
+        assertThat(pages.stream().mapToInt(page -> page.path("groups").size()).sum())
+                .isEqualTo(800);
+        assertThat(WorkMemory.PROCESS.budget().usedBytes()).isEqualTo(usedBytes);
+    }
+
+    @Test
+    void pageEndsEarlyIfNoMemoryIsSpare() {
+        append(IntStream.range(0, 10_000).mapToObj(i -> record(i, "k" + i, "{}")));
+        String question = "'stats':{'group_by':['key']}";
+        assertThat(pages(question)).hasSize(1);
+        long spare = WorkMemory.PROCESS.spareBytes();
+        assertThat(WorkMemory.PROCESS.tryTakeSpare(spare)).isTrue();
+        try {
+            assertThat(pages(question).stream().map(page -> page.path("groups").size()))
+                    .hasSize(4)
+                    .allMatch(size -> size < 3_500);
+        } finally {
+            WorkMemory.PROCESS.releaseSpare(spare);
+        }
+    }
+
+    @Test
+    void recordsThatAreDeletedBetweenPagesAreLost() {
+        append("{}", "{}", "{}", "{}");
+        JsonNode token = ask("'max_bytes':1,'stats':{}").path("next_page_token");
+        api.post(TOPIC + "/records:delete", json("{'partitions':[{'partition_id':0,'before_offset':3}]}"));
+
+        JsonNode page = ask("'stats':{},'page_token':" + token);
+
+        assertThat(page.path("lost")).hasToString(json("[{'partition_id':0,'from_offset':1,'to_offset':3}]"));
+        assertThat(page.at("/groups/0/count").asInt()).isOne();
+    }
+
+    @Test
+    void tokenFitsOnlyItsQuestion() {
+        append("{}", "{}");
+        JsonNode token = ask("'max_bytes':1,'stats':{'numbers':['a']}").path("next_page_token");
+
+        for (String other : List.of("'stats':{'numbers':['b']}", "'stats':{'last':['a']}", "'order':'partition'")) {
+            assertThat(send(other + ",'page_token':" + token).text()).contains("is for another query");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'stats':{'sum':['a']}                   | group_by, numbers, last
+        'stats':[]                              | stats is not a JSON object
+        'stats':{'by':'decade'}                 | must be one of day
+        'stats':{'by':'day','zone':'Mars'}      | zone is not known
+        'stats':{'group_by':'a'}                | group_by is not an array
+        'stats':{'numbers':['']}                | needs names of 1 to 200 characters
+        'stats':{'last':[1,2,3,4,5,6,7,8,9,10,11]} | the limit is 10
+        'stats':{},'limit':5                    | leave out follow, max_wait_ms and limit
+        'stats':{},'follow':true                | leave out follow
+        'stats':{},'max_wait_ms':5              | leave out follow
+        """)
+    void badQuestionIsRefusedWithAHint(String fields, String hint) {
+        HttpAnswer answer = send(fields);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.text()).contains(hint);
+    }
+
+    @Test
+    void binaryPageIsRefused() {
+        Map<String, String> headers = Map.of("content-type", "application/json", "accept", "application/octet-stream");
+
+        assertThat(api.send("POST", TOPIC + "/records:read", headers, json("{'stats':{}}"))
+                        .text())
+                .contains("accept JSON");
+    }
+
+    private List<JsonNode> pages(String fields) {
+        List<JsonNode> pages = new ArrayList<>(List.of(ask(fields)));
+        while (pages.get(pages.size() - 1).has("next_page_token")) {
+            pages.add(
+                    ask(fields + ",'page_token':" + pages.get(pages.size() - 1).path("next_page_token")));
+        }
+        return pages;
+    }
+
+    private JsonNode ask(String fields) {
+        HttpAnswer answer = send(fields);
+        assertThat(answer.status()).as(answer::text).isEqualTo(200);
+        return answer.json();
+    }
+
+    private HttpAnswer send(String fields) {
+        return api.post(TOPIC + "/records:read", json("{" + fields + "}"));
+    }
+
+    private void append(String... values) {
+        append(Stream.of(values).map(value -> record(1_000, "k", value)));
+    }
+
+    private void append(Stream<NewRecord> records) {
+        TestEnvironment.value(TestEnvironment.produce(
+                api.tidemark(),
+                new TopicPartition(new TopicName("wide"), 0),
+                BatchWriter.write(records.toList(), CompressionCodec.UNCOMPRESSED, Optional.empty(), false)));
+    }
+
+    private static NewRecord record(long timeMs, String key, String value) {
+        return new NewRecord(timeMs, Optional.of(Bytes.utf8(key)), Optional.of(Bytes.utf8(json(value))), List.of());
+    }
+
+    private static RecordHeader header(String name, String value) {
+        return new RecordHeader(name, Optional.of(Bytes.utf8(value)));
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+}

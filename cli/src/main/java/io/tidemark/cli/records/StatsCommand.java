@@ -1,0 +1,175 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.client.Group;
+import io.tidemark.client.Query;
+import io.tidemark.client.Stats;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.TidemarkException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark stats}: adds up records in groups. */
+@Command(
+        name = "stats",
+        description = "count records, and add up their numbers, in groups",
+        footer = {
+            "Fields are named as in --where, such as temp, user.id, key or headers.source.",
+            "",
+            "  tidemark stats readings --from -1d --by hour --group-by device --avg temp --max temp",
+            "  tidemark stats changes --from 2026-03 --to 2026-04 --group-by user --count --top 10",
+            "  tidemark stats readings --group-by key --last temp"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class StatsCommand implements Runnable {
+    @Spec
+    CommandSpec spec;
+
+    @Mixin
+    RangeOptions range;
+
+    @Option(names = "--by", paramLabel = "UNIT", description = "a row for each minute, hour, day, week, month or year")
+    Optional<HistogramCommand.Unit> unit = Optional.empty();
+
+    @Option(names = "--group-by", paramLabel = "FIELD", split = ",", description = "a row for each value")
+    List<String> groupBy = new ArrayList<>();
+
+    @Option(names = "--count", description = "the number of records. It is the default")
+    boolean count;
+
+    @Option(names = "--sum", paramLabel = "FIELD", split = ",", description = "the exact sum")
+    List<String> sum = new ArrayList<>();
+
+    @Option(names = "--avg", paramLabel = "FIELD", split = ",", description = "the average")
+    List<String> avg = new ArrayList<>();
+
+    @Option(names = "--min", paramLabel = "FIELD", split = ",", description = "the smallest number")
+    List<String> min = new ArrayList<>();
+
+    @Option(names = "--max", paramLabel = "FIELD", split = ",", description = "the largest number")
+    List<String> max = new ArrayList<>();
+
+    @Option(names = "--last", paramLabel = "FIELD", split = ",", description = "the value at the greatest timestamp")
+    List<String> last = new ArrayList<>();
+
+    @Option(names = "--top", paramLabel = "N", description = "only the N rows whose first result is largest")
+    Optional<Integer> top = Optional.empty();
+
+    @Option(names = "--max-groups", paramLabel = "N", description = "fail if there are more groups (default 100000)")
+    int maxGroups = 100_000;
+
+    @Mixin
+    TextFilter filter;
+
+    @Mixin
+    ConditionOptions conditions;
+
+    @Mixin
+    ParallelOption parallel;
+
+    @Option(names = "--format", paramLabel = "FORMAT", description = "table (on a terminal), jsonl (in a pipe) or csv")
+    RecordPrinter.Format format = Terminal.showsOutput() ? RecordPrinter.Format.TABLE : RecordPrinter.Format.JSONL;
+
+    @Mixin
+    ZoneOption times;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    private final List<String> warnings = new ArrayList<>();
+    private String firstLoss = "";
+    private long lostOffsets;
+
+    @Override
+    public void run() {
+        if (top.orElse(1) < 1 || maxGroups < 1 || format == RecordPrinter.Format.VALUE) {
+            throw new ParameterException(
+                    spec.commandLine(), "--top and --max-groups must be 1 or more, and --format table, jsonl or csv");
+        }
+        parallel.check();
+        filter.check();
+        conditions.check();
+        List<StatsColumn> results = spec.commandLine().getParseResult().matchedOptionsSet().stream()
+                .flatMap(StatsColumn::of)
+                .toList();
+        results = results.isEmpty() ? List.of(StatsColumn.COUNT) : results;
+        List<StatsColumn> columns = new ArrayList<>(
+                unit.map(by -> StatsColumn.time(by, times.zone())).stream().toList());
+        StatsColumn.fields(groupBy).forEach(field -> columns.add(StatsColumn.name(field)));
+        columns.addAll(results);
+        Map<String, String> selected = range.parameters(times);
+        ApiClient api = connection.connect();
+        Stats stats = ask(api, selected);
+        List<Group> groups = top.isPresent() ? stats.top(top.get(), results.get(0)::number) : stats.groups();
+        StatsColumn.print(columns, groups, format, spec);
+
+        PrintWriter err = spec.commandLine().getErr();
+        warnings.forEach(text -> err.println("tidemark: " + Terminal.safe(text)));
+        new HeldBackWarning().add(stats.heldBack()).print(err);
+        boolean hasRecords = stats.groups().stream().anyMatch(group -> group.count() > 0);
+        Stream<String> emptyFields = columns.stream()
+                .filter(column ->
+                        hasRecords && stats.groups().stream().map(column.cell()).allMatch(JsonNode::isNull))
+                .flatMap(column -> column.field().stream());
+        new SearchHints(api, range.source, selected, conditions)
+                .alsoFor(emptyFields.toList())
+                .print(hasRecords);
+        if (lostOffsets > 0) {
+            throw new CommandFailure(
+                    "The results are incomplete. " + firstLoss + " Missing offsets in all: " + lostOffsets + ".");
+        }
+    }
+
+    private Stats ask(ApiClient api, Map<String, String> selected) {
+        Query query = Query.all()
+                .parameters(selected)
+                .parameters(filter.parameters())
+                .parameters(conditions.parameters())
+                .groupBy(StatsColumn.fields(groupBy).toArray(String[]::new))
+                .numbers(StatsColumn.fields(Stream.of(sum, avg, min, max)
+                                .flatMap(List::stream)
+                                .toList())
+                        .toArray(String[]::new))
+                .last(StatsColumn.fields(last).toArray(String[]::new))
+                .maxGroups(maxGroups)
+                .parallel(parallel.requests)
+                .onWarning(warnings::add)
+                .onLost(lost -> {
+                    firstLoss = lostOffsets > 0
+                            ? firstLoss
+                            : String.valueOf(lost.getMessage()).replaceFirst(" To go on.*", "");
+                    lostOffsets += lost.toOffset() - lost.fromOffset();
+                });
+        query = unit.isPresent() ? query.by(unit.get().name().toLowerCase(Locale.ROOT), times.zone()) : query;
+        query = conditions.decimalMark.map(Enum::name).map(query::decimalMark).orElse(query);
+        try (Tidemark client = api.client();
+                Progress line = new Progress(spec.commandLine().getErr())) {
+            SplitProgress bytes = new SplitProgress(line, spec.commandLine().getErr());
+            return client.topic(range.source.topic)
+                    .stats(query.onProgress(now -> line.show(() -> "adding up" + bytes.describe(now))));
+        } catch (TidemarkException e) {
+            String hint = e.status() == 403 || e.status() == 404 ? api.hints().path(range.source.path()) : "";
+            throw new CommandFailure(String.valueOf(e.getMessage())
+                            .replace("decimalMark(\"point\")", "--decimal-mark point")
+                            .replace("maxGroups", "--max-groups")
+                    + hint);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.tidemark.client;
+
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The answer of {@link Topic#stats}.
+ *
+ * @param groups by time, and then by their names. A query with neither has one group, also for no records.
+ * @param uncompared how many records have a value that could not be added or compared
+ * @param heldBack for each partition, how many offsets are left out because a transaction is open
+ */
+public record Stats(List<Group> groups, long uncompared, Map<Integer, Long> heldBack) {
+    /** Returns the groups with the largest numbers, the largest first. Equal ones keep their order. */
+    public List<Group> top(int count, Function<Group, Optional<BigDecimal>> number) {
+        Comparator<BigDecimal> largest = Comparator.nullsLast(Comparator.<BigDecimal>reverseOrder());
+        return groups.stream()
+                .map(group -> Map.entry(group, number.apply(group)))
+                .sorted((one, other) -> largest.compare(
+                        one.getValue().orElse(null), other.getValue().orElse(null)))
+                .limit(count)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

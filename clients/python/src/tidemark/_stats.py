@@ -1,0 +1,175 @@
+"""Reads the pages of a question, and merges their groups."""
+
+from __future__ import annotations
+
+import json
+import re
+import threading
+from collections.abc import Iterable
+from datetime import datetime, timedelta, timezone
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ._errors import RecordsLost, TidemarkError
+from ._http import Http
+from ._log import warn
+from ._pages import Page, Pages, held_back_of
+from ._read import OnLost, require_decimal_mark
+from ._splits import plan_tokens
+
+if TYPE_CHECKING:
+    from decimal import Decimal
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_NUMBER = r"-?[0-9]{1,100}(\.[0-9]{1,100})?"
+_LOSSES = {
+    "lost": "were deleted before the read reached them",
+    "too_large": "are too large, or have too long a name for a group",
+}
+# A number has up to 400 digits and an exponent of 400, so no sum is rounded.
+_EXACT_DIGITS = 2000
+# A float has no more digits.
+_AVERAGE_DIGITS = 17
+
+
+class Numbers(NamedTuple):
+    """The numbers in one field. Only the average is rounded, to 17 digits."""
+
+    count: int  # type: ignore[assignment]
+    sum: Decimal
+    min: Decimal
+    max: Decimal
+    average: Decimal
+
+
+class Group(NamedTuple):
+    """The records that have one time and the same names. Each dict has the fields that the call has named."""
+
+    time: datetime | None
+    """The start of the unit, in UTC."""
+    names: dict[str, str | None]
+    count: int  # type: ignore[assignment]
+    numbers: dict[str, Numbers | None]
+    last: dict[str, Any]
+
+
+class Stats(list[Group]):
+    """The groups by time, and then by their names. A call with neither has one group, also for no records."""
+
+    def __init__(self, groups: Iterable[Group], uncompared: int, held_back: dict[int, int]) -> None:
+        super().__init__(groups)
+        self.uncompared = uncompared
+        """How many records have a value that could not be added or compared."""
+        self.held_back = held_back
+        """For each partition, how many offsets are left out because a transaction is open."""
+
+
+class StatsRead:
+    """Is used once. Its threads merge one page at a time, in any order."""
+
+    def __init__(
+        self, http: Http, path: str, topic: str, query: dict[str, Any], max_groups: int, on_lost: OnLost | None
+    ) -> None:
+        # Most programs never get here, and the import would slow their start.
+        from decimal import Context
+
+        self._exact, self._rounded = Context(_EXACT_DIGITS), Context(_AVERAGE_DIGITS)
+        self._pages, self._splits = Pages(http, path), Pages(http, path, is_split=True)
+        self._topic, self._query, self._max_groups, self._on_lost = topic, query, max_groups, on_lost
+        self._lock = threading.Lock()
+        self._groups: dict[tuple[Any, ...], dict[str, Any]] = {}
+        self._uncompared = 0
+        self._example: dict[str, str] = {}
+
+    def read(self, max_parallel: int | None) -> Stats:
+        if not (self._query["stats"]["by"] or self._query["stats"]["group_by"]):
+            self._merge({"group": [], "count": 0, "numbers": []})
+        first = self._add(self._pages.fetch(self._query, False) or {})
+        token = first.get("next_page_token")
+        width = min(first.get("max_parallel", 1), max_parallel or first.get("max_parallel", 1))
+        if width > 1:
+            self._read_splits(plan_tokens(self._pages, self._query | {"page_token": token}), width)
+        else:
+            self._read_chain(self._pages, token)
+        if self._uncompared:
+            warn(
+                f"In {self._topic}, {self._uncompared} of the records have a value that could not be added or compared,"
+                f" such as {self._example['value']!r} in {self._example['field']}."
+                " A sum leaves out that value, and a condition its record."
+            )
+        groups = (self._group(self._groups[key]) for key in sorted(self._groups, key=self._order))
+        return Stats(groups, self._uncompared, held_back_of(first))
+
+    def _read_splits(self, tokens: list[str], width: int) -> None:
+        from concurrent.futures import ThreadPoolExecutor, as_completed
+
+        with ThreadPoolExecutor(width, "tidemark-split") as threads:
+            try:
+                for split in as_completed([threads.submit(self._read_chain, self._splits, each) for each in tokens]):
+                    split.result()
+            finally:
+                self._splits.cancellation.cancel()
+
+    def _read_chain(self, pages: Pages, token: str | None) -> None:
+        while token and (page := pages.fetch(self._query | {"page_token": token}, False)):
+            token = self._add(page).get("next_page_token")
+
+    def _add(self, page: Page) -> Page:
+        uncompared = page.get("uncompared", {})
+        require_decimal_mark(uncompared)
+        with self._lock:
+            self._uncompared += uncompared.get("count", 0)
+            self._example = self._example or uncompared.get("example", {})
+            for name, reason in _LOSSES.items():
+                for each in page.get(name, ()):
+                    lost = RecordsLost(
+                        self._topic, each["partition_id"], each["from_offset"], each["to_offset"], reason
+                    )
+                    if self._on_lost is None:
+                        raise lost
+                    self._on_lost(lost)
+            for part in page["groups"]:
+                self._merge(part)
+        return page
+
+    def _merge(self, part: dict[str, Any]) -> None:
+        key = (part.get("time"), *part["group"])
+        group = self._groups.setdefault(key, {"key": key, "count": 0, "numbers": {}, "last": ((), [])})
+        if len(self._groups) > self._max_groups:
+            raise TidemarkError(
+                f"There are more than {self._max_groups} groups."
+                " Ask for a larger unit of time, fewer fields or fewer records, or raise max_groups."
+            )
+        group["count"] += part["count"]
+        for index, more in enumerate(part["numbers"]):
+            if more["count"]:
+                total, least, most = (self._exact.create_decimal(more[name]) for name in ("sum", "min", "max"))
+                count, before, low, high = group["numbers"].get(index, (0, 0, least, most))
+                total = self._exact.add(before, total)
+                group["numbers"][index] = (count + more["count"], total, min(low, least), max(high, most))
+        if last := part.get("last"):
+            place = (last["timestamp"], last["partition_id"], last["offset"])
+            group["last"] = max(group["last"], (place, last["values"]))
+
+    def _order(self, key: tuple[Any, ...]) -> list[tuple[Any, ...]]:
+        """Numbers go by their size, then come texts, and last the missing name."""
+        return [(key[0] is None, key[0] or 0)] + [
+            (2,) if name is None else (0, self._exact.create_decimal(name), name) if _is_number(name) else (1, name)
+            for name in key[1:]
+        ]
+
+    def _group(self, merged: dict[str, Any]) -> Group:
+        question, (time, *names) = self._query["stats"], merged["key"]
+        numbers: dict[str, Numbers | None] = dict.fromkeys(question["numbers"])
+        for index, (count, total, least, most) in merged["numbers"].items():
+            # The zeros at the end of a sum would depend on the pages.
+            plain = self._exact.add(self._exact.normalize(total), 0)
+            numbers[question["numbers"][index]] = Numbers(count, plain, least, most, self._rounded.divide(plain, count))
+        last = dict.fromkeys(question["last"]) | dict(
+            zip(question["last"], map(json.loads, merged["last"][1]), strict=False)
+        )
+        start = None if time is None else _EPOCH + timedelta(milliseconds=time)
+        return Group(start, dict(zip(question["group_by"], names, strict=True)), merged["count"], numbers, last)
+
+
+def _is_number(name: str) -> bool:
+    return re.fullmatch(_NUMBER, name) is not None
