@@ -30,7 +30,7 @@ measure() {
     benchmarks/kafka-clients.sh "$pairs" 200000 tls
     benchmarks/kafka-clients.sh "$pairs" 200000 lookups
     benchmarks/share-consumers.sh "$pairs"
-    for row in 1 100; do
+    for row in plain zstd wide; do
         benchmarks/first-lookups.sh "$row" "$pairs"
     done
     benchmarks/commands.sh 1000 1000 "$pairs"

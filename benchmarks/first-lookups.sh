@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
-# Compares the CPU time of time lookups after a restart, when each time is asked once. Checks each answer.
+# Compares the CPU time of time lookups with a broker's, after a restart, when each time is asked once. Checks each answer.
+# Prints a row with the steps that the clean stop has kept, and one without them.
 #
-# usage: benchmarks/first-lookups.sh ROW [PAIRS [RECORDS [REQUESTS]]]     default: 5 pairs
+# usage: benchmarks/first-lookups.sh ROW [PAIRS [RECORDS]]     default: 5 pairs
 #
-# ROW        1 or 100: so many partitions in a request, in merged segments, against a broker.
+# ROW        plain: batches of 16 KB. zstd: batches of 900 KB before compression. wide: 1,000 partitions in a request.
 # RECORDS    in each partition
-# REQUESTS   in each turn
 #
-# TIDEMARK_JAVA_OPTIONS applies only to this clone's server after the restart, so that a profile shows the lookups.
+# TIDEMARK_JAVA_OPTIONS applies only to this clone's server after the restarts, so that a profile shows the lookups.
 set -euo pipefail
 row=${1:-} pairs=${2:-5}
 case $row in
-    1) partitions=1 records=${3:-200000} requests=${4:-10000} segment_bytes=$((128 << 20)) what='1 partition' ;;
-    # Maintenance merges a partition with few batches only if they fill a segment.
-    100) partitions=100 records=${3:-2600} requests=${4:-500} segment_bytes=$((1 << 20)) what='100 partitions' ;;
+    plain) partitions=1 records=${3:-200000} codec=none what='small plain batches' ;;
+    zstd) partitions=1 records=${3:-400000} codec=zstd what='zstd batches of 900 KB' ;;
+    wide) partitions=1000 records=${3:-200} codec=none what='each of 1,000 partitions in a request' ;;
     *) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" >&2 && exit 2 ;;
 esac
 cd "$(dirname "$0")/.."
@@ -41,22 +41,31 @@ fill_and_merge() {
     format_broker PLAINTEXT "${kafka[peer]}"
     start_both ''
     for name in ours peer; do
-        client fill "127.0.0.1:${kafka[$name]}" "$segment_bytes"
+        client fill "127.0.0.1:${kafka[$name]}" "$codec"
     done
+    # Maintenance merges a partition with few batches only after a day.
+    [ "$row" != wide ] || return 0
     curl -sSf "http://127.0.0.1:${http[ours]}/2015-03-31/functions/maintenance/invocations" -d '{"topics":["times"]}' \
         -o "$work/maintenance.json"
     client check-merged "127.0.0.1:${kafka[ours]}" || { cat "$work/maintenance.json" && exit 1; }
 }
 
+# Starts the stopped servers, and prints the pairs of a row: NAME
+measure() {
+    rm "$work"/*.log # They say that the servers are ready.
+    sync
+    start_both "$measured_options"
+    # shellcheck disable=SC2154 # kafka-tools.sh sets pids.
+    client measure "$pairs" "127.0.0.1:${kafka[ours]}" "${pids[0]}" "127.0.0.1:${kafka[peer]}" "${pids[1]}" |
+        while read -r ours_ns peer_ns; do
+            pair "$1, against a broker" 'a CPU second' $((1000000000 / ours_ns)) $((1000000000 / peer_ns))
+        done
+    stop_servers
+}
+
 fill_and_merge >&2
 stop_servers
-rm "$work"/*.log # They say that the servers are ready.
-sync
-start_both "$measured_options"
-
-# shellcheck disable=SC2154 # kafka-tools.sh sets pids.
-client measure "$pairs" "$requests" "127.0.0.1:${kafka[ours]}" "${pids[0]}" "127.0.0.1:${kafka[peer]}" "${pids[1]}" |
-    while read -r ours_ns peer_ns; do
-        pair "first lookups, $what in a request, against a broker" 'a CPU second' \
-            $((1000000000 / ours_ns)) $((1000000000 / peer_ns))
-    done | table
+measure "first lookups, $what" >"$work/pairs"
+rm "$work/ours/time-steps"
+measure "the same without steps" >>"$work/pairs"
+table <"$work/pairs"

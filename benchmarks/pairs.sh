@@ -24,7 +24,7 @@ table() {
         }
         function whole(number) {
             number = int(number + 0.5)
-            return number < 1000 ? number : sprintf("%d,%03d", number / 1000, number % 1000)
+            return number < 1000 ? number : sprintf("%s,%03d", whole(int(number / 1000)), number % 1000)
         }
         {
             print > "/dev/stderr"

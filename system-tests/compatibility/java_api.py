@@ -39,6 +39,7 @@ PLUMBING = (
     "quotas()",
     "internalTopicWriter()",
     "newRecords()",
+    "listOffsetsAtOnce(io.tidemark.log.ListOffsetsRequest)",
     "useSchemas(java.util.function.Function,java.util.function.Supplier)",
     "useFilters(io.tidemark.delivery.RecordFilter$Compiler)",
     "registryStore()",

@@ -40,7 +40,6 @@ import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.migration.LayoutRaisingItemStore;
 import io.tidemark.pacing.Timing;
 import io.tidemark.partition.IdleProducerStore;
-import io.tidemark.partition.LookupBuffers;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
@@ -49,6 +48,7 @@ import io.tidemark.partition.SharedWindows;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailKeyReader;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.produce.BatchAppendResult;
@@ -158,6 +158,7 @@ public final class Tidemark {
     }
 
     public Tidemark(ObjectStore bucket, ItemStore store, RuntimeEnvironment environment, TidemarkSettings settings) {
+        Optional<TimeStepIndex> steps = store instanceof TimeStepIndex index ? Optional.of(index) : Optional.empty();
         ItemStore table = LayoutRaisingItemStore.of(store);
         // Appends, maintenance and heartbeats must see throttling, because they adapt to it. They get the stores
         // as they are. For all other work, a throttled call is repeated.
@@ -177,7 +178,8 @@ public final class Tidemark {
                 environment,
                 settings.sealsInBackground(),
                 topicCache::lastSeen,
-                Optional.of(new TailKeyReader(cached, environment.clock(), /* usesBucket= */ false)));
+                Optional.of(new TailKeyReader(cached, environment.clock(), /* usesBucket= */ false)),
+                steps);
         this.transactions = new TransactionCoordinator(
                 items,
                 new TransactionMarkerWriter(topicCache, tails, environment),
@@ -198,7 +200,7 @@ public final class Tidemark {
         this.erasures = new ErasureService(appendRecords, partitions, heads, environment);
         this.userKeys = new UserIdempotencyKeys(partitions, partitionReader, idleProducers, environment.executor());
         Executor lookups = objects.isLocal() ? ParallelTaskRunner.CALLER : environment.executor();
-        this.listOffsets = new ListOffsetsService(partitions, partitionReader, lookups, environment.sleeper());
+        this.listOffsets = new ListOffsetsService(partitions, partitionReader, steps, lookups, environment.sleeper());
         this.ranges = new TimeRangeService(partitions, partitionReader, environment);
         this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
         this.newRecords = new NewRecordsWatcher(partitions, heads, environment.clock());
@@ -381,6 +383,11 @@ public final class Tidemark {
         return listOffsets.list(request);
     }
 
+    /** Works like {@link #listOffsets}, but returns empty if that would call a store. It is internal, and may change. */
+    public Optional<List<ResultOrError<OffsetLookupResult>>> listOffsetsAtOnce(ListOffsetsRequest request) {
+        return listOffsets.listAtOnce(request);
+    }
+
     /** Finds offsets like {@link #listOffsets}, but accepts several entries for the same partition. */
     public List<ResultOrError<OffsetLookupResult>> listSeveralOffsets(ListOffsetsRequest request) {
         return listOffsets.listAllowingDuplicates(request);
@@ -556,8 +563,7 @@ public final class Tidemark {
                 deliveryPools.batches(),
                 deliveryPools.records().budget(),
                 WorkMemory.PROCESS.budget(),
-                SharedWindows.MEMORY,
-                LookupBuffers.MEMORY));
+                SharedWindows.MEMORY));
         return pools;
     }
 

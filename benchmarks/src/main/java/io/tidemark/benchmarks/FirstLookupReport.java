@@ -2,8 +2,10 @@ package io.tidemark.benchmarks;
 
 import static java.util.stream.Collectors.toMap;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
@@ -11,7 +13,6 @@ import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -37,7 +38,12 @@ public final class FirstLookupReport {
     /** A producer's default batch of 16 KB holds 16 such records. */
     private static final int RECORD_BYTES = 1_000;
 
-    private static final int WARM_UP_PAIRS = 6;
+    private static final int RECORDS_IN_COMPRESSED_BATCH = 900;
+
+    private static final int WARM_UP_PAIRS = 5;
+
+    /** Linux counts CPU time in steps of 10 ms, so a turn must be long. */
+    private static final Duration TURN = Duration.ofSeconds(2);
 
     private final List<TopicPartition> partitions;
     private final int records;
@@ -59,27 +65,36 @@ public final class FirstLookupReport {
             case "fill" -> report.fill(arguments[3], arguments[4]);
             case "check-merged" -> report.checkMerged(arguments[3]);
             case "measure" -> {
-                try (Server ours = report.new Server(arguments[5], Long.parseLong(arguments[6]));
-                        Server peer = report.new Server(arguments[7], Long.parseLong(arguments[8]))) {
-                    report.measure(Integer.parseInt(arguments[3]), Integer.parseInt(arguments[4]), ours, peer);
+                try (Server ours = report.new Server(arguments[4], Long.parseLong(arguments[5]));
+                        Server peer = report.new Server(arguments[6], Long.parseLong(arguments[7]))) {
+                    measure(Integer.parseInt(arguments[3]), ours, peer);
                 }
             }
             default -> throw new IllegalArgumentException("there is no step " + arguments[2]);
         }
     }
 
-    private void fill(String address, String segmentBytes) throws InterruptedException, ExecutionException {
+    private void fill(String address, String codec) throws InterruptedException, ExecutionException {
         try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", address))) {
             NewTopic topic = new NewTopic(TOPIC, partitions.size(), (short) 1)
-                    .configs(Map.of("segment.bytes", segmentBytes, "retention.ms", "-1"));
+                    .configs(Map.of("segment.bytes", "" + (128 << 20), "retention.ms", "-1"));
             admin.createTopics(List.of(topic)).all().get();
         }
         // Each batch is full and is written alone, so each run gets the same batches and pages.
-        Map<String, Object> configs =
-                Map.of("bootstrap.servers", address, "linger.ms", 10_000, "max.in.flight.requests.per.connection", 1);
+        boolean compresses = !codec.equals("none");
+        Map<String, Object> configs = Map.ofEntries(
+                Map.entry("bootstrap.servers", address),
+                Map.entry("linger.ms", 10_000),
+                Map.entry("max.in.flight.requests.per.connection", 1),
+                Map.entry("compression.type", codec),
+                Map.entry("batch.size", compresses ? 1_000_000 : 16_384));
         try (var producer = new KafkaProducer<>(configs, new ByteArraySerializer(), new ByteArraySerializer())) {
-            byte[] value = new byte[RECORD_BYTES];
+            Random random = new Random(1);
             for (int offset = 0; offset < records; offset++) {
+                if (compresses && offset % RECORDS_IN_COMPRESSED_BATCH == 0) {
+                    producer.flush();
+                }
+                byte[] value = hexDigits(random);
                 for (TopicPartition partition : partitions) {
                     // The lookups notice a lost record, because it shifts the later offsets.
                     var unused = producer.send(
@@ -87,6 +102,12 @@ public final class FirstLookupReport {
                 }
             }
         }
+    }
+
+    private static byte[] hexDigits(Random random) {
+        byte[] bytes = new byte[RECORD_BYTES / 2];
+        random.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII);
     }
 
     private void checkMerged(String address) throws InterruptedException, ExecutionException {
@@ -103,24 +124,13 @@ public final class FirstLookupReport {
     }
 
     /** Prints a line for each pair: the CPU time of a lookup on both servers, in nanoseconds. */
-    private void measure(int pairs, int requests, Server ours, Server peer) {
-        long count = (long) (WARM_UP_PAIRS + pairs) * requests;
-        if (count > lastAskedOffset * MS_BETWEEN_RECORDS / 2) {
-            throw new IllegalArgumentException(
-                    "the log has too few times for " + count + " requests: use more records");
-        }
-        PrimitiveIterator.OfLong unaskedTimes = new Random(1)
-                .longs(FIRST_MS, timeOf(lastAskedOffset))
-                .distinct()
-                .iterator();
+    private static void measure(int pairs, Server ours, Server peer) {
         for (int pair = -WARM_UP_PAIRS; pair < pairs; pair++) {
             if (pair == 0) {
                 System.err.println("The warm-up is over. Tidemark is process " + ours.process.pid() + ".");
             }
-            long[] times =
-                    LongStream.generate(unaskedTimes::nextLong).limit(requests).toArray();
             Map<Server, Long> nanos = (pair % 2 == 0 ? List.of(ours, peer) : List.of(peer, ours))
-                    .stream().collect(toMap(Function.identity(), server -> server.nanosPerLookup(times)));
+                    .stream().collect(toMap(Function.identity(), Server::nanosPerLookup));
             if (pair >= 0) {
                 System.out.println(nanos.get(ours) + " " + nanos.get(peer));
             }
@@ -140,6 +150,10 @@ public final class FirstLookupReport {
         private final String address;
         private final ProcessHandle process;
         private final KafkaConsumer<byte[], byte[]> consumer;
+        private final PrimitiveIterator.OfLong unaskedTimes = new Random(1)
+                .longs(lastAskedOffset * MS_BETWEEN_RECORDS, FIRST_MS, timeOf(lastAskedOffset))
+                .distinct()
+                .iterator();
 
         Server(String address, long pid) {
             this.address = address;
@@ -152,12 +166,13 @@ public final class FirstLookupReport {
             consumer.assign(partitions);
         }
 
-        long nanosPerLookup(long[] times) {
+        long nanosPerLookup() {
             Duration before = cpuTime();
-            for (long timeMs : times) {
-                lookUp(timeMs);
+            long requests = 0;
+            for (long start = System.nanoTime(); System.nanoTime() - start < TURN.toNanos(); requests++) {
+                lookUp(unaskedTimes.nextLong());
             }
-            return cpuTime().minus(before).toNanos() / times.length / partitions.size();
+            return cpuTime().minus(before).toNanos() / requests / partitions.size();
         }
 
         private void lookUp(long timeMs) {
@@ -172,7 +187,6 @@ public final class FirstLookupReport {
             }
         }
 
-        /** Linux counts it in steps of 10 ms, so a turn should take a second or so. */
         private Duration cpuTime() {
             return process.info().totalCpuDuration().orElseThrow();
         }

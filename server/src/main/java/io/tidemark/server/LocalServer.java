@@ -10,6 +10,7 @@ import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.cost.SharedUsage;
+import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.server.access.AccessRoutes;
@@ -26,6 +27,7 @@ import io.tidemark.server.quota.QuotaRoutes;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.server.runtime.ServerPool;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.RetryingItemStore;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -75,6 +77,7 @@ public final class LocalServer implements AutoCloseable {
             StoreMetrics storeMetrics,
             CostRoute cost,
             Optional<Security> security,
+            Optional<TimeStepFile> stepFile,
             Executor storeCalls) {}
 
     private LocalServer(ItemAndObjectStores stores, HttpListener listener, KafkaServer kafka, Background background) {
@@ -153,9 +156,16 @@ public final class LocalServer implements AutoCloseable {
                 new AccessStore(new RetryingItemStore(storeMetrics.metered(stores.items()), system.storage())),
                 system);
         ServerHeap heap = options.heap(security.isPresent());
+        ItemStore items = storeMetrics.metered(stores.items());
+        Optional<TimeStepIndex> steps =
+                stores.embedded().map(owned -> new TimeStepIndex(items, heap.bytes(ServerPool.TIME_STEPS)));
+        Optional<TimeStepFile> stepFile = options.location() instanceof StorageBackend.Directory directory
+                ? steps.map(index -> new TimeStepFile(directory.path().resolve("time-steps"), index))
+                : Optional.empty();
+        stepFile.ifPresent(TimeStepFile::load);
         Tidemark tidemark = new Tidemark(
                 storeMetrics.metered(stores.objects()),
-                storeMetrics.metered(stores.items()),
+                steps.isPresent() ? steps.get() : items,
                 system.storage(),
                 new TidemarkSettings(
                                 options.maintenanceSettings(System.getenv()).withMergeMemoryBytes(heap.mergeBytes()),
@@ -166,7 +176,7 @@ public final class LocalServer implements AutoCloseable {
                         .withCommitInterval(options.commitIntervalOrDefault())
                         .withMaxEarlyFlushes(options.maxEarlyFlushes()));
         try {
-            return start(stores, system, options, tidemark, storeMetrics, security);
+            return start(stores, system, options, tidemark, storeMetrics, security, stepFile);
         } catch (StartupException e) {
             security.ifPresent(Security::close);
             throw e;
@@ -179,7 +189,8 @@ public final class LocalServer implements AutoCloseable {
             ServerOptions options,
             Tidemark tidemark,
             StoreMetrics storeMetrics,
-            Optional<Security> security)
+            Optional<Security> security,
+            Optional<TimeStepFile> stepFile)
             throws StartupException {
         BrokerSettings settings = SecuritySetup.brokerSettings(options, security);
         LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(
@@ -239,6 +250,7 @@ public final class LocalServer implements AutoCloseable {
             dispatcher.add(overview.byId());
             dispatcher.add(new IcebergCatalogRoutes(tidemark.tables(), storeMetrics.metered(stores.objects())).byId());
             delivery.start(tidemark, wake, service.invocations());
+            stepFile.ifPresent(TimeStepFile::delete);
             return new LocalServer(
                     stores,
                     listener,
@@ -253,6 +265,7 @@ public final class LocalServer implements AutoCloseable {
                             storeMetrics,
                             cost,
                             security,
+                            stepFile,
                             system.storage().executor()));
         } catch (StartupException e) {
             listener.stop(Duration.ZERO);
@@ -374,6 +387,7 @@ public final class LocalServer implements AutoCloseable {
         if (background.storeCalls() instanceof ExecutorService threads) {
             awaitStoreCalls(threads);
         }
+        background.stepFile().ifPresent(TimeStepFile::save);
         stores.close();
         LOG.info("the server has stopped");
     }

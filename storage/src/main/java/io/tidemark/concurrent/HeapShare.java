@@ -30,7 +30,7 @@ public enum HeapShare {
     /** The downloads and upload buffers of a merge, unless the settings of maintenance name another amount. */
     MERGE(4),
     /** The index of the small objects in a local directory. Further objects get a file each. */
-    PACKED_OBJECT_INDEX(16),
+    PACKED_OBJECT_INDEX(20),
     /** The list of all topics. Further topics are refused. */
     TOPIC_LIST(24),
     /** Schemas of the registry, with their decoders. */

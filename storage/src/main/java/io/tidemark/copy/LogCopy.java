@@ -18,6 +18,7 @@ import io.tidemark.layout.UnfinishedCopy.Phase;
 import io.tidemark.layout.UserItem;
 import io.tidemark.migration.LayoutRaisingItemStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.store.Fingerprint;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;

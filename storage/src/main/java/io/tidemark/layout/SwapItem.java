@@ -160,6 +160,12 @@ public record SwapItem(
         return item.attribute(RESULT).isPresent();
     }
 
+    /** Returns the partition if this is its item {@code C}, and has a swap. */
+    public static Optional<PartitionId> partitionOfSwap(ItemKey key, Item item) {
+        return PartitionItemKeys.partitionOf(hasSwap(item) ? key.partitionKey() : "")
+                .filter(partition -> CompactionCursor.key(partition).equals(key));
+    }
+
     public boolean isStored() {
         return revision != 0;
     }

@@ -5,10 +5,12 @@ import io.tidemark.log.OffsetFinder.Answer;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
+import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -31,26 +34,56 @@ import java.util.function.Function;
 public final class ListOffsetsService {
     private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
+    private final Optional<TimeStepIndex> steps;
     private final Executor executor;
     private final Sleeper sleeper;
 
     /** @param executor runs the reads of a request in parallel */
     public ListOffsetsService(
-            TopicAndPartitionFinder partitions, PartitionReader reader, Executor executor, Sleeper sleeper) {
+            TopicAndPartitionFinder partitions,
+            PartitionReader reader,
+            Optional<TimeStepIndex> steps,
+            Executor executor,
+            Sleeper sleeper) {
         this.partitions = partitions;
         this.reader = reader;
+        this.steps = steps;
         this.executor = executor;
         this.sleeper = sleeper;
     }
 
     /** Returns one result for each requested partition, in request order. */
     public List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request) {
-        return list(
-                request,
-                DuplicatePartitionInRequestCheck.of(request.partitions().stream()
-                        .map(OffsetQuery::partition)
-                        .toList()),
-                Answer::result);
+        return list(request, duplicatesOf(request), Answer::result);
+    }
+
+    /** Like {@link #list}, but only if each entry has its answer in memory. Leaves all errors to {@link #list}. */
+    public Optional<List<ResultOrError<OffsetLookupResult>>> listAtOnce(ListOffsetsRequest request) {
+        List<ResultOrError<OffsetLookupResult>> results = new ArrayList<>();
+        Optional<Topic> topic = Optional.empty();
+        for (OffsetQuery entry : request.partitions()) {
+            TopicPartition asked = entry.partition();
+            topic = topic.filter(last -> last.name().equals(asked.topic())).or(() -> partitions.cached(asked.topic()));
+            Optional<Answer> answer = topic.filter(found -> found.hasPartition(asked.partition())
+                            && LeaderEpochValidator.check(entry.currentLeaderEpoch()) instanceof ResultOrError.Success)
+                    .flatMap(found -> fromSteps(request, entry, found.partition(asked.partition())));
+            if (answer.isEmpty()) {
+                return Optional.empty();
+            }
+            results.add(ResultOrError.of(answer.get().result()));
+        }
+        return duplicatesOf(request).isEmpty() ? Optional.of(results) : Optional.empty();
+    }
+
+    private static Set<TopicPartition> duplicatesOf(ListOffsetsRequest request) {
+        return DuplicatePartitionInRequestCheck.of(
+                request.partitions().stream().map(OffsetQuery::partition).toList());
+    }
+
+    private Optional<Answer> fromSteps(ListOffsetsRequest request, OffsetQuery entry, PartitionId partition) {
+        boolean readsCommitted = request.isolation() == IsolationLevel.READ_COMMITTED;
+        return steps.flatMap(index -> index.view(partition, entry.timestamp(), readsCommitted))
+                .flatMap(known -> OffsetFinder.fromSteps(known, entry.timestamp(), request.includeTimestamps()));
     }
 
     /** Like {@link #list}, but answers every entry, instead of rejecting a partition that is named twice. */
@@ -76,7 +109,8 @@ public final class ListOffsetsService {
             List<ResultOrError<Answer>> answers = reader.sharingDownloads(
                     entries.size(),
                     sleeper,
-                    shared -> new LookupRound(request, partitions, shared, executor).answer(entries, found));
+                    shared -> new LookupRound(request, partitions, shared, executor)
+                            .answer(entries, found, (entry, partition) -> fromSteps(request, entry, partition)));
             answers.forEach(answer -> results.add(answer.map(form)));
         }
         return results;

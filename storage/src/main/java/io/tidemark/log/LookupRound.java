@@ -16,10 +16,12 @@ import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -82,13 +84,21 @@ final class LookupRound {
         this.executor = executor;
     }
 
-    /** @param found for each entry its partition, or why it is refused */
-    List<ResultOrError<Answer>> answer(List<OffsetQuery> entries, List<ResultOrError<ResolvedPartition>> found) {
+    /**
+     * @param found for each entry its partition, or why it is refused
+     * @param known returns the answer if it needs no read
+     */
+    List<ResultOrError<Answer>> answer(
+            List<OffsetQuery> entries,
+            List<ResultOrError<ResolvedPartition>> found,
+            BiFunction<OffsetQuery, PartitionId, Optional<Answer>> known) {
         List<ResultOrError<Lookup>> inOrder = new ArrayList<>(entries.size());
         for (OffsetQuery entry : entries) {
             inOrder.add(found.get(inOrder.size()).map(partition -> add(entry, partition)));
         }
-        together(lookups, this::readHeads);
+        lookups.forEach(lookup ->
+                lookup.result = known.apply(lookup.query, lookup.partition.id()).map(ResultOrError::of));
+        together(unanswered(lookup -> true), this::readHeads);
         each(unanswered(Lookup::needsReads), MAX_LOOKUPS, LookupRound::findPlace);
         together(unanswered(lookup -> lookup.place.isPresent()), this::readPlaces);
         each(unanswered(Lookup::needsReads), MAX_AT_ONCE, this::searchInTime);

@@ -3,6 +3,7 @@ package io.tidemark.log;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.Place;
+import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ResultOrError;
@@ -68,6 +69,20 @@ record OffsetFinder(
                 "The timestamp " + timestamp
                         + " is not supported. Use epoch milliseconds of 0 or above, or -1"
                         + " (latest) to -6 (earliest pending upload).");
+    }
+
+    /** Returns what {@link #answer} would, if the steps show it for certain. */
+    static Optional<Answer> fromSteps(TimeStepIndex.View known, long timestamp, boolean includeTimestamps) {
+        Optional<OffsetLookupResult> result = Optional.empty();
+        if (known.match().isPresent() && known.match().get().offset() < known.end()) {
+            // No write can change this answer, unless it drops the step first.
+            result = known.match().map(match -> listed(match.offset(), Optional.of(match.timestampMs())));
+        } else if (known.isCurrent() && timestamp >= 0 && (known.match().isPresent() || known.isAboveAll())) {
+            result = Optional.of(OffsetLookupResult.NO_MATCH);
+        } else if (known.isCurrent() && !includeTimestamps && (timestamp == LATEST || timestamp == EARLIEST)) {
+            result = Optional.of(listed(timestamp == LATEST ? known.end() : known.low(), Optional.empty()));
+        }
+        return result.map(found -> new Answer(found, known.end()));
     }
 
     OffsetFinder withMatch(Optional<OffsetAndTimestamp> match) {

@@ -56,9 +56,6 @@ public record BatchByteRange(
         /** Several batches without gaps between their offsets. Each of them is stored like a {@link #BATCH}. */
         RUN,
 
-        /** The first part of a run. It may end in the middle of a batch. */
-        CUT_RUN,
-
         /** Consecutive batches of a segment, stored with their real base offsets. */
         BLOCK,
 
@@ -160,14 +157,14 @@ public record BatchByteRange(
         return contains(ContentKind.BLOCK) || contains(ContentKind.CUT_BLOCK);
     }
 
-    /** Returns whether this range is a run of several batches, or the first part of such a run. */
+    /** Returns whether this range is a run of several batches. */
     public boolean isRun() {
-        return contains(ContentKind.RUN) || contains(ContentKind.CUT_RUN);
+        return contains(ContentKind.RUN);
     }
 
     /** Returns whether this range may end in the middle of a batch. */
     boolean isCut() {
-        return contains(ContentKind.CUT_BLOCK) || contains(ContentKind.CUT_RUN);
+        return contains(ContentKind.CUT_BLOCK);
     }
 
     private boolean contains(ContentKind content) {
@@ -176,20 +173,11 @@ public record BatchByteRange(
 
     /** Returns this block truncated to at most {@code maxSizeBytes}. If this is not a block, returns it unchanged. */
     public BatchByteRange cutTo(long maxSizeBytes) {
-        return isBlock() ? cutTo(maxSizeBytes, ContentKind.CUT_BLOCK) : this;
-    }
-
-    /** Works like {@link #cutTo(long)} for a run. */
-    BatchByteRange cutRunTo(long maxSizeBytes) {
-        return isRun() ? cutTo(maxSizeBytes, ContentKind.CUT_RUN) : this;
-    }
-
-    private BatchByteRange cutTo(long maxSizeBytes, ContentKind content) {
-        if (sizeBytes <= maxSizeBytes) {
+        if (!isBlock() || sizeBytes <= maxSizeBytes) {
             return this;
         }
         BatchSource.Stored whole = (BatchSource.Stored) source;
-        BatchSource cut = new BatchSource.Stored(whole.objectKey(), whole.position(), content);
+        BatchSource cut = new BatchSource.Stored(whole.objectKey(), whole.position(), ContentKind.CUT_BLOCK);
         return new BatchByteRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, records, maxTimestampMs);
     }
 

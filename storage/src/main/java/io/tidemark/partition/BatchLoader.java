@@ -96,11 +96,6 @@ public final class BatchLoader {
         return objects;
     }
 
-    /** Returns whether reads need no round trip. Then it is faster to read little, and to read again if that is needed. */
-    boolean isLocal() {
-        return objects.isLocal();
-    }
-
     /**
      * Reads all batches in these {@link BatchByteRange}s, in order.
      *
@@ -258,15 +253,12 @@ public final class BatchLoader {
         long next = range.baseOffset();
         for (int position = 0; position < run.limit(); ) {
             ByteBuffer rest = run.slice(position, run.limit() - position);
-            if (range.isCut() && !StoredBatch.isComplete(rest)) {
-                break;
-            }
             StoredBatch batch = StoredBatch.withOffsetInPlace(next, rest).verified();
             batches.add(batch);
             next = batch.lastOffset() + 1;
             position += batch.sizeBytes();
         }
-        if (range.isCut() ? next > range.lastOffset() : next - 1 != range.lastOffset()) {
+        if (next - 1 != range.lastOffset()) {
             throw damaged("its run ends at offset " + (next - 1) + " instead of " + range.lastOffset());
         }
     }

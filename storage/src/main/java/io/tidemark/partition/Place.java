@@ -22,9 +22,6 @@ import java.util.Optional;
  */
 public record Place(
         PartitionSnapshot snapshot, long timestampMs, BatchByteRange range, Optional<Places.InSegment> segment) {
-    /** A little more than the default size of a batch of Kafka's Java producer. */
-    private static final int USUAL_BATCH_BYTES = 17 << 10;
-
     /** Returns the place for a time, with at most one query. Returns empty if only a search can tell. */
     public static Optional<Place> find(PartitionSnapshot snapshot, long timestampMs) {
         PartitionHead head = snapshot.head();
@@ -86,14 +83,6 @@ public record Place(
                         .map(segments::get)
                         .filter(item -> LogSegment.refersTo(item, segment.get().object()))
                         .isPresent();
-    }
-
-    /** Returns this place without the end of its run that cannot have the match, if the timestamps grow evenly. */
-    Place likelyPart() {
-        double part = (timestampMs - (double) range.minTimestampMs())
-                / (range.maxTimestampMs() + 1.0 - range.minTimestampMs());
-        long likelyBytes = (long) (Math.max(0, Math.min(part, 1)) * range.sizeBytes()) + USUAL_BATCH_BYTES;
-        return new Place(snapshot, timestampMs, range.cutRunTo(likelyBytes), segment);
     }
 
     /** Returns the first match in the batches of this place. There is none if it was deleted. */

@@ -7,6 +7,7 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,18 +47,8 @@ record PlaceReader(ItemStore items, BatchLoader loader, Executor executor) {
 
     /** Reads as many places at once as fit into memory. Local reads share no round trip, so they stay small. */
     private void searchAll(List<Place> places, List<Optional<OffsetAndTimestamp>> matches) {
-        if (loader.isLocal()) {
-            places.forEach(place -> matches.add(searchLikelyPartFirst(place)));
-        } else {
-            BatchLoader.chunks(places, Place::range, BatchLoader.CHUNK_SIZE_BYTES)
-                    .forEach(chunk -> matches.addAll(search(chunk)));
-        }
-    }
-
-    private Optional<OffsetAndTimestamp> searchLikelyPartFirst(Place place) {
-        Place part = place.likelyPart();
-        Optional<OffsetAndTimestamp> match = search(List.of(part)).get(0);
-        return match.isEmpty() && part.range().isCut() ? search(List.of(place)).get(0) : match;
+        BatchLoader.chunks(places, Place::range, loader.objects().isLocal() ? 0 : BatchLoader.CHUNK_SIZE_BYTES)
+                .forEach(chunk -> matches.addAll(search(chunk)));
     }
 
     private List<Optional<OffsetAndTimestamp>> search(List<Place> places) {
@@ -66,8 +57,7 @@ record PlaceReader(ItemStore items, BatchLoader loader, Executor executor) {
         int sizeBytes = BatchLoader.sizeBytes(ranges);
         // A download is copied once.
         return WorkMemory.PROCESS.call(
-                2L * sizeBytes,
-                () -> LookupBuffers.lend(sizeBytes, buffer -> matchesIn(places, loader.loadEach(ranges, buffer))));
+                2L * sizeBytes, () -> matchesIn(places, loader.loadEach(ranges, ByteBuffer.allocate(sizeBytes))));
     }
 
     private static List<Optional<OffsetAndTimestamp>> matchesIn(List<Place> places, List<List<StoredBatch>> batches) {

@@ -46,6 +46,7 @@ public final class TailWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
 
     private final PartitionHeadStore heads;
+    private final Optional<TimeStepIndex> steps;
     private final TailSealer sealer;
     private final Function<TopicName, Optional<TailKeyReader>> keysOf;
     private final IdleProducerStore offloadedProducers;
@@ -59,7 +60,7 @@ public final class TailWriter {
 
     /** Creates a writer that uses no background task for sealing: the appending thread seals a long tail itself. */
     public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment) {
-        this(heads, environment, false, topic -> Optional.empty(), Optional.empty());
+        this(heads, environment, false, topic -> Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** @param knownTopics returns a topic without a request, so that a short retention can be applied in time */
@@ -68,7 +69,9 @@ public final class TailWriter {
             RuntimeEnvironment environment,
             boolean sealsInBackground,
             Function<TopicName, Optional<Topic>> knownTopics,
-            Optional<TailKeyReader> keys) {
+            Optional<TailKeyReader> keys,
+            Optional<TimeStepIndex> steps) {
+        this.steps = steps;
         this.keysOf = topic -> knownTopics
                 .apply(topic)
                 .filter(known -> known.config().hasKeyIndex())
@@ -83,6 +86,10 @@ public final class TailWriter {
 
     public PartitionHeadStore heads() {
         return heads;
+    }
+
+    public Optional<TimeStepIndex> steps() {
+        return steps;
     }
 
     public IdleProducerStore offloadedProducers() {

@@ -6,6 +6,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
@@ -47,6 +48,7 @@ final class GroupCommitAppender {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommitAppender.class);
 
     private final PartitionHeadStore heads;
+    private final Optional<TimeStepIndex> steps;
     private final FullTailBackoff fullTail;
     private final UnknownAppendOutcomeChecker uncertainAppends;
     private final RuntimeEnvironment environment;
@@ -60,6 +62,7 @@ final class GroupCommitAppender {
 
     GroupCommitAppender(TailWriter tails, RuntimeEnvironment environment) {
         this.heads = tails.heads();
+        this.steps = tails.steps();
         this.fullTail = new FullTailBackoff(tails, environment);
         this.uncertainAppends = new UnknownAppendOutcomeChecker(heads, environment);
         this.environment = environment;
@@ -294,6 +297,9 @@ final class GroupCommitAppender {
             long offset = baseOffset;
             int added = plan.references().size();
             for (PendingBatch batch : plan.batches()) {
+                if (steps.isPresent()) {
+                    steps.get().appended(partition, offset, batch.content(), head);
+                }
                 batch.appendedAt(offset, head);
                 end(batch, new Outcome.Appended(head, added));
                 offset += batch.content().recordCount();

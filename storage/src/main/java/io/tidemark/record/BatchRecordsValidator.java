@@ -40,6 +40,8 @@ final class BatchRecordsValidator {
     private final boolean claimsLogAppendTime;
     private final long nowMs;
     private final Errors errors = new Errors();
+    private final TimeSteps steps = new TimeSteps(NO_TIMESTAMP);
+    private final int maxStepBytes;
     private int index;
     private long firstTimestampMs;
     private long minTimestampMs = Long.MAX_VALUE;
@@ -58,6 +60,7 @@ final class BatchRecordsValidator {
         this.target = rules.compression().orElse(source);
         this.claimsLogAppendTime = batch.kafka().timestampType() == TimestampType.LOG_APPEND_TIME.kafka();
         this.nowMs = nowMs;
+        this.maxStepBytes = batch.buffer().limit();
     }
 
     void add(DefaultRecord record) {
@@ -78,6 +81,9 @@ final class BatchRecordsValidator {
                     index, KafkaError.INVALID_RECORD, "the offset delta is " + record.offset() + ", expected " + index);
         } else if (values.isPresent() && record.hasValue()) {
             checkValue(record, values.get());
+        }
+        if (steps.sizeBytes() <= maxStepBytes) {
+            steps.add(index, rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : timestampMs);
         }
         minTimestampMs = Math.min(minTimestampMs, Math.max(NO_TIMESTAMP, timestampMs));
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
@@ -163,6 +169,10 @@ final class BatchRecordsValidator {
     /** Returns the smallest timestamp that a consumer will see in the batch, but at least -1. */
     long minTimestampMs() {
         return rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : minTimestampMs;
+    }
+
+    TimeSteps steps() {
+        return steps;
     }
 
     /** Returns the approximate size that the whole batch has without compression. */

@@ -224,6 +224,7 @@ public final class BatchValidator {
                 stored.kafka().maxTimestamp(),
                 isLogAppendTime ? Optional.of(nowMs) : Optional.empty(),
                 stored.producer(),
-                stored.kafka().isTransactional());
+                stored.kafka().isTransactional(),
+                checked.steps());
     }
 }

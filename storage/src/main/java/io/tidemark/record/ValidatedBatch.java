@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param logAppendTimeMs the time of the append if the topic uses LogAppendTime; otherwise empty
  * @param producer the producer and the sequence of an idempotent batch; empty for other batches
  * @param transactional whether the batch is part of a transaction
+ * @param steps with offsets from 0. It lacks the last ones if all would need more memory than the batch.
  */
 public record ValidatedBatch(
         Bytes bytes,
@@ -23,7 +24,8 @@ public record ValidatedBatch(
         long maxTimestampMs,
         Optional<Long> logAppendTimeMs,
         Optional<ProducerIdAndSequence> producer,
-        boolean transactional) {
+        boolean transactional,
+        TimeSteps steps) {
     public ValidatedBatch {
         if (recordCount < 1) {
             throw new IllegalArgumentException("a batch needs at least one record, not " + recordCount);

@@ -16,8 +16,6 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
-import io.tidemark.store.metered.StoreUsage.ObjectReads;
-import io.tidemark.store.metered.StoreUsageCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +26,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests lookups that read only the first part of a run. */
+/** Tests lookups in a run of several batches. */
 final class LookupInRunTest {
     @RegisterExtension
     static final SilencedLogger DAMAGE = SilencedLogger.of("io.tidemark.partition.PartitionErrorConverter");
@@ -39,28 +36,9 @@ final class LookupInRunTest {
     private static final int VALUE_BYTES = 16_000;
 
     private final RunTestTopic log = new RunTestTopic(1, Map.of("retention.ms", "-1"));
-    private final StoreUsageCounter usage = new StoreUsageCounter();
 
     static long[] seeds() {
         return SeededTestRunner.seeds(3);
-    }
-
-    @Test
-    void localLookupReadsLittleMoreThanTheBatchesUpToItsMatch() {
-        append(LongStream.range(0, 10).map(n -> 100 * n).toArray());
-
-        assertThat(offsetAt(process(/* isLocal= */ true), 100)).contains(1L);
-        assertThat(reads().gets()).isEqualTo(1);
-        assertThat(reads().bytes()).isLessThan(3 * VALUE_BYTES);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, 2", "false, 1"})
-    void matchThatIsLaterThanExpectedCostsASecondReadOnlyOnThisMachine(boolean isLocal, int gets) {
-        append(1, 2, 3, 4, 5, 6, 7, 8, 9, 1_000_000);
-
-        assertThat(offsetAt(process(isLocal), 9)).contains(8L);
-        assertThat(reads().gets()).isEqualTo(gets);
     }
 
     @Test
@@ -139,14 +117,10 @@ final class LookupInRunTest {
 
     private Tidemark process(boolean isLocal) {
         FaultInjector store = isLocal ? new FaultInjector().local() : new FaultInjector();
-        return new Tidemark(usage.meteredKeepingLocality(log.objects(store)), log.items(), log.environment());
+        return new Tidemark(log.objects(store), log.items(), log.environment());
     }
 
     private Optional<Long> offsetAt(Tidemark process, long timeMs) {
         return value(TestEnvironment.list(process, log.name, timeMs)).offset();
-    }
-
-    private ObjectReads reads() {
-        return usage.reading().objectReads();
     }
 }

@@ -18,6 +18,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.TimeSteps;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -243,7 +244,16 @@ final class AppendDecisionTest {
         PendingBatch batch = new PendingBatch(
                 new TopicPartition(name, 0),
                 new ResolvedPartition(topic, topic.partition(0)),
-                new ValidatedBatch(Bytes.utf8("content"), 7, 3, 5, 5, Optional.empty(), idAndSequence, transactional),
+                new ValidatedBatch(
+                        Bytes.utf8("content"),
+                        7,
+                        3,
+                        5,
+                        5,
+                        Optional.empty(),
+                        idAndSequence,
+                        transactional,
+                        new TimeSteps(-1)),
                 new PendingBatch.Client(Optional.empty(), true, RequestDeadline.NONE, Optional.empty()));
         batch.arrived(ARRIVED, Optional.empty());
         return batch;

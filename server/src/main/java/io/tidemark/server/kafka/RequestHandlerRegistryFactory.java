@@ -167,7 +167,7 @@ record RequestHandlerRegistryFactory(
     }
 
     private void addRecords(RequestHandlerRegistry served) {
-        served.addBlocking(ApiKeys.LIST_OFFSETS, ListOffsetsRequest.class, new ListOffsetsApi(tidemark)::answer);
+        served.add(ApiKeys.LIST_OFFSETS, ListOffsetsRequest.class, new ListOffsetsApi(tidemark, workers)::handle);
         served.addBlocking(
                 ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                 OffsetsForLeaderEpochRequest.class,

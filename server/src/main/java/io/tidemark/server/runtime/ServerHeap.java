@@ -22,7 +22,8 @@ public record ServerHeap(long heapBytes, Stores stores, boolean hasTls) {
     /** Returns the limit of a pool. Data in memory and the buffers of TLS make all pools smaller. */
     public long bytes(ServerPool pool) {
         if ((pool == ServerPool.KAFKA_TLS_CONNECTIONS && !hasTls)
-                || (pool == ServerPool.RECENT_BATCHES && stores != Stores.AWS)) {
+                || (pool == ServerPool.RECENT_BATCHES && stores != Stores.AWS)
+                || (pool == ServerPool.TIME_STEPS && stores == Stores.AWS)) {
             return 0;
         }
         long withoutData = stores == Stores.MEMORY ? heapBytes * 2 / 5 : heapBytes;

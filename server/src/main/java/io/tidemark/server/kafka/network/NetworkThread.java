@@ -147,7 +147,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         long pollMs = throttled.isEmpty() || isClosing ? POLL_MS : resumeThrottled();
         tls.ifPresent(SecureChannels::beforePoll);
         try {
-            selector.poll(pollMs);
+            selector.poll(done.isEmpty() ? pollMs : 0);
         } finally {
             // The next poll discards these results, and the memory that they hold would never be released.
             handlePollResults();
@@ -202,9 +202,12 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             String id = Long.toString(++lastId);
             try {
                 selector.register(id, next);
+                Thread self = Thread.currentThread();
                 Runnable whenDone = () -> {
                     done.add(id);
-                    selector.wakeup();
+                    if (!Thread.currentThread().equals(self)) {
+                        selector.wakeup();
+                    }
                 };
                 connections.put(id, new ConnectionRequestQueue(served, whenDone, time.milliseconds()));
                 withoutRequest.add(id);

@@ -6,18 +6,20 @@ import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
@@ -31,13 +33,26 @@ public final class ListOffsetsApi {
 
     private static final int FIRST_VERSION_WITH_LEADER_EPOCH = 4;
 
-    private final Tidemark tidemark;
+    /** The permissions for more topics would keep the network thread from other clients for too long. */
+    private static final int MAX_TOPICS_AT_ONCE = 200;
 
-    public ListOffsetsApi(Tidemark tidemark) {
+    private final Tidemark tidemark;
+    private final Executor workers;
+
+    public ListOffsetsApi(Tidemark tidemark, Executor workers) {
         this.tidemark = tidemark;
+        this.workers = workers;
     }
 
-    public AbstractResponse answer(ListOffsetsRequest request, ClientRequestContext source) {
+    /** Answers on the network thread if that needs no read. The hops to a worker and back cost more than the lookup. */
+    public CompletableFuture<KafkaReply> handle(ListOffsetsRequest request, ClientRequestContext source) {
+        return request.topics().size() <= MAX_TOPICS_AT_ONCE
+                ? start(request, source)
+                : CompletableFuture.supplyAsync(() -> start(request, source), workers)
+                        .thenCompose(reply -> reply);
+    }
+
+    private CompletableFuture<KafkaReply> start(ListOffsetsRequest request, ClientRequestContext source) {
         List<OffsetQuery> entries = new ArrayList<>();
         List<ResultOrError<TopicName>> names = new ArrayList<>();
         for (ListOffsetsTopic topic : request.topics()) {
@@ -47,12 +62,19 @@ public final class ListOffsetsApi {
                     .filter(partition -> isSupported(request, partition))
                     .forEach(partition -> name.map(found -> entries.add(entry(found, partition))));
         }
-        Iterator<ResultOrError<OffsetLookupResult>> listed = tidemark.listOffsets(
-                        new io.tidemark.log.ListOffsetsRequest(
-                                IsolationAndEpochParser.isolation(request.data().isolationLevel()), false, entries))
-                .iterator();
+        var lookups = new io.tidemark.log.ListOffsetsRequest(
+                IsolationAndEpochParser.isolation(request.data().isolationLevel()), false, entries);
+        return tidemark.listOffsetsAtOnce(lookups)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.supplyAsync(() -> tidemark.listOffsets(lookups), workers))
+                .thenApply(listed -> reply(request, names.iterator(), listed.iterator()));
+    }
+
+    private static KafkaReply reply(
+            ListOffsetsRequest request,
+            Iterator<ResultOrError<TopicName>> checked,
+            Iterator<ResultOrError<OffsetLookupResult>> listed) {
         ListOffsetsResponseData response = new ListOffsetsResponseData();
-        Iterator<ResultOrError<TopicName>> checked = names.iterator();
         for (ListOffsetsTopic topic : request.topics()) {
             ListOffsetsTopicResponse answered = new ListOffsetsTopicResponse().setName(topic.name());
             ResultOrError<TopicName> name = checked.next();
@@ -64,7 +86,7 @@ public final class ListOffsetsApi {
             }
             response.topics().add(answered);
         }
-        return new ListOffsetsResponse(response);
+        return KafkaReply.of(new ListOffsetsResponse(response));
     }
 
     private static boolean isSupported(ListOffsetsRequest request, ListOffsetsPartition partition) {

@@ -1,9 +1,8 @@
-package io.tidemark.copy;
+package io.tidemark.store;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.record.Sha256;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
-import io.tidemark.store.ItemValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.List;
@@ -11,11 +10,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A hash of items that does not depend on their order, or on the process. Thread-safe. */
-final class Fingerprint {
+public final class Fingerprint {
     private final AtomicLong sum = new AtomicLong();
     private final AtomicLong count = new AtomicLong();
 
-    void add(List<ItemWithKey> entries) {
+    public void add(List<ItemWithKey> entries) {
         MessageDigest digest = Sha256.newDigest();
         for (ItemWithKey entry : entries) {
             add(digest, ItemValue.of(entry.key().partitionKey()));
@@ -47,11 +46,11 @@ final class Fingerprint {
         }
     }
 
-    long value() {
+    public long value() {
         return sum.get();
     }
 
-    long count() {
+    public long count() {
         return count.get();
     }
 }

@@ -1,12 +1,9 @@
-package io.tidemark.copy;
+package io.tidemark.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
-import io.tidemark.store.Item;
-import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
-import io.tidemark.store.ItemValue;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,0 +1,89 @@
+package io.tidemark.record;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.common.utils.ByteUtils;
+
+/**
+ * The <i>steps</i> among consecutive records: those whose timestamp is above all earlier ones. No other record can be the
+ * first at or after a time. A step is packed as two varints, its distances in time and offset. Not thread-safe.
+ */
+public final class TimeSteps {
+    /** No earlier record has a higher timestamp. */
+    public final long aboveMs;
+
+    private byte[] packed = new byte[16];
+    private int sizeBytes;
+    private long lastMs;
+    private long lastOffset;
+
+    public TimeSteps(long aboveMs) {
+        this.aboveMs = aboveMs;
+        this.lastMs = aboveMs;
+    }
+
+    /** Takes the next record, and keeps it if it is a step. */
+    public void add(long offset, long timestampMs) {
+        if (timestampMs <= lastMs) {
+            return;
+        }
+        int end = sizeBytes
+                + ByteUtils.sizeOfVarlong(timestampMs - lastMs)
+                + ByteUtils.sizeOfVarlong(offset - lastOffset);
+        if (end > packed.length) {
+            packed = Arrays.copyOf(packed, Math.max(end, 2 * packed.length));
+        }
+        ByteBuffer out = ByteBuffer.wrap(packed).position(sizeBytes);
+        ByteUtils.writeVarlong(timestampMs - lastMs, out);
+        ByteUtils.writeVarlong(offset - lastOffset, out);
+        sizeBytes = end;
+        lastMs = timestampMs;
+        lastOffset = offset;
+    }
+
+    /** Tests the steps in their order, and returns the first that passes. */
+    public Optional<OffsetAndTimestamp> first(Predicate<OffsetAndTimestamp> test) {
+        ByteBuffer in = ByteBuffer.wrap(packed, 0, sizeBytes);
+        for (long timestampMs = aboveMs, offset = 0; in.hasRemaining(); ) {
+            timestampMs += ByteUtils.readVarlong(in);
+            offset += ByteUtils.readVarlong(in);
+            if (test.test(new OffsetAndTimestamp(offset, timestampMs))) {
+                return Optional.of(new OffsetAndTimestamp(offset, timestampMs));
+            }
+        }
+        return Optional.empty();
+    }
+
+    public OffsetAndTimestamp last() {
+        return new OffsetAndTimestamp(lastOffset, lastMs);
+    }
+
+    public int sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Returns an estimate that includes the objects around the bytes. */
+    public int heapBytes() {
+        return 96 + packed.length;
+    }
+
+    public void encode(ByteBuffer out) {
+        out.putLong(aboveMs)
+                .putLong(lastMs)
+                .putLong(lastOffset)
+                .putInt(sizeBytes)
+                .put(packed, 0, sizeBytes);
+    }
+
+    public static TimeSteps decode(ByteBuffer in) {
+        TimeSteps steps = new TimeSteps(in.getLong());
+        steps.lastMs = in.getLong();
+        steps.lastOffset = in.getLong();
+        steps.sizeBytes = in.getInt();
+        steps.packed = new byte[steps.sizeBytes];
+        in.get(steps.packed);
+        return steps;
+    }
+}
