@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import java.util.Optional;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -28,7 +29,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
             QueryParameters fields = QueryParameters.ofFields(
                     JsonFieldReader.of("The body", StrictJsonMapper.read(conditions), RouteTable.RANGE_PARAMETERS)
                             .texts("", "filters"));
-            return ResultOrError.of(RangeFilters.of(PatternFilter.withoutWhere(fields), schemas)
+            return ResultOrError.of(RangeFilters.of(PatternFilter.withoutWhere(fields), schemas, Optional.empty())
                     .<RecordFilter>map(read -> delivered -> test(read, delivered.record()))
                     .orElse(RecordFilter.ALL));
         } catch (HttpErrorException e) {
