@@ -1,14 +1,22 @@
 package io.tidemark.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.input.ExportedRecord;
+import io.tidemark.record.Bytes;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The file of a rescue. It gets its name only when it is complete, so that nobody loads a part of a topic. Until then its name
@@ -18,12 +26,16 @@ final class RescueFile extends OutputStream {
     private final Path path;
     private final Path draft;
     private final FileChannel channel;
+    private final OutputStream out;
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private final List<String> leftOut = new ArrayList<>();
     private long lines;
 
     private RescueFile(Path path, Path draft, FileChannel channel) {
         this.path = path;
         this.draft = draft;
         this.channel = channel;
+        this.out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
     }
 
     static RescueFile create(Path path) throws IOException {
@@ -56,6 +68,11 @@ final class RescueFile extends OutputStream {
         return lines;
     }
 
+    /** Returns the places of the records that are too large for a load. One of them would stop it, so the file lacks them. */
+    List<String> leftOut() {
+        return leftOut;
+    }
+
     @Override
     public void write(int value) throws IOException {
         write(new byte[] {(byte) value}, 0, 1);
@@ -63,17 +80,36 @@ final class RescueFile extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
-        ByteBuffer rest = ByteBuffer.wrap(bytes, from, length);
-        while (rest.hasRemaining()) {
-            channel.write(rest);
-        }
+        int start = from;
         for (int i = from; i < from + length; i++) {
-            lines += bytes[i] == '\n' ? 1 : 0;
+            if (bytes[i] == '\n') {
+                line.write(bytes, start, i + 1 - start);
+                endLine(Bytes.wrap(line.toByteArray()));
+                start = i + 1;
+            }
         }
+        line.write(bytes, start, from + length - start);
+    }
+
+    private void endLine(Bytes json) throws IOException {
+        if (ExportedRecord.isTooLarge(json)) {
+            JsonNode record = StrictJsonMapper.read(json.utf8());
+            leftOut.add("partition " + record.path("partition_id") + ", offset " + record.path("offset"));
+        } else {
+            line.writeTo(out);
+            lines++;
+        }
+        line.reset();
+    }
+
+    @Override
+    public void flush() throws IOException {
+        out.flush();
     }
 
     /** Gives the file its name. Throws if another file has taken that name meanwhile. */
     void complete() throws IOException {
+        flush();
         channel.force(true);
         Files.move(draft, path);
         channel.close();

@@ -6,8 +6,6 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.storage.StorageOptions;
-import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.ObjectId;
 import io.tidemark.repair.LogSwitch;
 import io.tidemark.repair.TableRestore;
 import io.tidemark.server.ItemAndObjectStores;
@@ -18,6 +16,7 @@ import io.tidemark.server.StorageBackend;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsSettings;
+import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.embedded.DirectoryRestore;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
@@ -130,6 +129,14 @@ final class RestoreCommand implements Callable<Integer> {
                 restore(live, times.parse("--time", typedTime.get()).truncatedTo(ChronoUnit.SECONDS), text);
             }
             return ExitCode.OK;
+        } catch (StartupException e) {
+            if (AwsStores.isMissingTable(e)) {
+                throw new CommandFailure(
+                        e.getMessage() + " If you have deleted " + settings.table() + ", AWS keeps only the backup "
+                                + settings.table()
+                                + "$DeletedTableBackup, for 35 days. See docs/reference/recovery.md#if-the-live-table-is-deleted.");
+            }
+            throw e;
         } catch (ParameterException | CommandFailure e) {
             throw e;
         } catch (IOException e) {
@@ -258,12 +265,10 @@ final class RestoreCommand implements Callable<Integer> {
             line.clear();
             text.say("table", restore.newTable() + " is ready. If you do not need it any more:");
             text.command(text.aws("delete-table", restore.newTable()));
-            // A rescue reads no file of an Iceberg table, and nothing would delete those of a dropped table again.
-            List<String> prefixes = topic.isEmpty() ? List.of("") : List.of(ObjectId.KEY_PREFIX, LogSegment.KEY_PREFIX);
             LongConsumer show = n -> line.show(() -> "removed " + RepairText.count(n, "delete marker") + " ...");
-            Optional<Long> removed = prefixes.stream()
-                    .flatMap(prefix -> live.backups().removeDeleteMarkers(prefix, restore.time(), show).stream())
-                    .reduce(Long::sum);
+            // A rescue reads no file of an Iceberg table, and nothing would delete those of a dropped table again.
+            Optional<Long> removed =
+                    restore.bringBackObjects(live.backups(), topic.isEmpty(), environment.executor(), show);
             line.clear();
             text.say(
                     "bucket",

@@ -64,7 +64,13 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                 read(server.url(), name, key, file);
             }
         }
-        if (file.lines() == 0) {
+        if (!file.leftOut().isEmpty()) {
+            text.say("large", "These records are too large for HTTP. Before you delete the restored table, copy them");
+            text.say("", "with a Kafka client from 127.0.0.1:9099, where this server has the topic:");
+            text.command(text.tidemark(
+                    "local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "9099"));
+            file.leftOut().forEach(place -> text.say("", place));
+        } else if (file.lines() == 0) {
             throw new CommandFailure("not rescued: the topic " + name + " had no record"
                     + key.map(wanted -> " with the key " + wanted).orElse("") + " at that time. "
                     + (key.isPresent() ? "Check the key, or give" : "Give")
@@ -76,6 +82,10 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
             text.say("", "The file also has the keys that were erased since that time. Erase them again after a load.");
         }
         printNextSteps(topic, file);
+        if (!file.leftOut().isEmpty()) {
+            throw new CommandFailure("The file lacks "
+                    + RepairText.count(file.leftOut().size(), "record") + ". See the lines under \"large\".");
+        }
     }
 
     private static Topic find(Tidemark log, TopicName name) {
@@ -145,14 +155,18 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                 .parseArgs(arguments.toArray(String[]::new));
         try {
             Terminal.withRedirectedOutput(read);
-            lines.send();
         } catch (CommandFailure e) {
+            if (read.hasGaps() && !file.leftOut().isEmpty()) {
+                return;
+            }
             text.say(
                     "failed",
                     "If objects are missing or damaged, repair the restored table, and run this command again:");
             text.command(text.tidemark("repair", table, "--from-table", live.table(), "--give-up"));
             throw new CommandFailure("not rescued: " + e.getMessage()
                     + (file.lines() == 0 ? "" : " The records that could be read are in " + file.draft() + "."));
+        } finally {
+            lines.send();
         }
     }
 
@@ -195,7 +209,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                     .forEach(any -> today.put(any.name().value(), any));
         } catch (UnreadableItemException e) {
             text.say("", "The topics of the deployment cannot be read, so the next commands use a new topic.");
-            return topic.name() + "-rescued";
+            return withSuffix(topic, "-rescued");
         }
         Topic namesake = today.get(topic.name().value());
         if (namesake == null) {
@@ -211,11 +225,16 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                     "",
                     "The next commands use another name. To get the old one, see docs/reference/recovery.md#a-rescue.");
         }
-        String target = topic.name() + "-rescued";
+        String target = withSuffix(topic, "-rescued");
         for (int number = 2; today.containsKey(target); number++) {
-            target = topic.name() + "-rescued-" + number;
+            target = withSuffix(topic, "-rescued-" + number);
         }
         return target;
+    }
+
+    private static String withSuffix(Topic topic, String suffix) {
+        String name = topic.name().value();
+        return name.substring(0, Math.min(name.length(), TopicName.MAX_LENGTH - suffix.length())) + suffix;
     }
 
     private static List<String> pairs(Map<String, String> configs) {

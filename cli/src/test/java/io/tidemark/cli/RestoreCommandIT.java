@@ -61,6 +61,8 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -599,6 +601,83 @@ class RestoreCommandIT {
         assertThat(other.out())
                 .contains("created again, with 1 partition", "--partitions 2 orders-rescued-2 ")
                 .doesNotContain("would double");
+    }
+
+    @Test
+    void rescueLeavesOutRecordsThatLoadCannotWriteAndItsPrintedServerHasThem() throws StartupException {
+        maintain(1);
+        Topic large = env.create("large", 1, Map.of("max.message.bytes", "20000000"));
+        for (int size : List.of(1, 5_000_000, 4_399_000, 8_000_000, 2)) {
+            NewRecord record = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("v".repeat(size))), List.of());
+            TestEnvironment.value(TestEnvironment.produce(
+                    env.process(),
+                    new TopicPartition(large.name(), 0),
+                    BatchWriter.plain(List.of(record), Optional.empty())));
+        }
+        String restored = copyTable("rescue", TIME);
+        env.process().topics().delete(large.name());
+
+        CommandResult rescued = restore(AT_TIME, "--topic=large", "--output=" + folder.resolve("large.jsonl"));
+
+        assertThat(rescued.out())
+                .contains(
+                        "3 records of the topic",
+                        "partition 0, offset 1\n",
+                        "partition 0, offset 3\n",
+                        "--table " + restored)
+                .doesNotContain("--give-up");
+        assertThat(rescued.err()).contains("lacks 2 records");
+        assertThat(rescued.status()).isOne();
+        assertPrintedCommandsLoad(rescued, "large", 3);
+        try (LocalServer server = serverOn(restored);
+                KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+                        Map.of("bootstrap.servers", server.kafkaAddress()),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
+            org.apache.kafka.common.TopicPartition first = new org.apache.kafka.common.TopicPartition("large", 0);
+            consumer.assign(List.of(first));
+            consumer.seek(first, 3);
+            assertThat(consumer.poll(Duration.ofMinutes(5)).iterator().next().value())
+                    .hasSize(8_000_000);
+        }
+    }
+
+    @Test
+    void rescuedNameOfTheLongestTopicIsValid() throws StartupException {
+        maintain(1);
+        String name = "n".repeat(249);
+        write(env.create(name, 1, Map.of("retention.ms", "-1")), 0);
+        env.create("n".repeat(241) + "-rescued", 1, Map.of());
+        copyTable("rescue", TIME);
+
+        CommandResult rescued = restore(AT_TIME, "--topic=" + name, "--output=" + folder.resolve("n.jsonl"));
+
+        assertPrintedCommandsLoad(rescued, "n".repeat(239) + "-rescued-2", 500);
+    }
+
+    @Test
+    void deletedLiveTableGetsTheWayToItsLastBackup() {
+        AwsTestEndpoint.deleteTable(live);
+
+        assertThat(restore(AT_TIME).err())
+                .contains(live.table() + "$DeletedTableBackup", "recovery.md#if-the-live-table-is-deleted");
+    }
+
+    @Test
+    void restoreLeavesTheDeleteMarkersOfFunctionPackagesAlone() {
+        AwsTestEndpoint.enableVersioning(live);
+        writeToBothPartitions();
+        copyTable("restored", TIME);
+        List<String> keys = List.of("functions/1.zip", "tables/pay-1/data/x.parquet");
+        keys.forEach(key -> stores.objects().putIfAbsent(key, Bytes.utf8("x")));
+        stores.objects().delete(keys);
+
+        assertThat(restore(AT_TIME).out()).contains("removed 1 delete marker");
+
+        assertThat(objects())
+                .extracting(StoredObject::key)
+                .contains(keys.get(1))
+                .doesNotContain(keys.get(0));
     }
 
     @Test

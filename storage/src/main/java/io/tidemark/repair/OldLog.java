@@ -1,5 +1,7 @@
 package io.tidemark.repair;
 
+import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureOrders.State;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.RecordSummary;
@@ -13,6 +15,7 @@ import io.tidemark.topic.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The partition in the table that a restored table came from. It fills the holes of the restored partition, in offset order.
@@ -21,6 +24,7 @@ import java.util.Optional;
 final class OldLog {
     private final String name;
     private final long restoredEnd;
+    private final Supplier<ErasureOrders> orders;
 
     /** Empty without an old table, or if that has deleted the topic. */
     private final Optional<LogWalk> walk;
@@ -28,6 +32,7 @@ final class OldLog {
     OldLog(Optional<LogRepair.Stores> old, Topic topic, PartitionId partition, long restoredEnd) {
         this.name = topic.name() + "-" + partition.partition();
         this.restoredEnd = restoredEnd;
+        this.orders = () -> ErasureOrders.read(old.orElseThrow().items(), partition);
         this.walk = old.flatMap(stores -> new PartitionHeadStore(stores.items())
                 .read(partition)
                 .map(head -> new LogWalk(stores, partition, head)));
@@ -44,6 +49,18 @@ final class OldLog {
                 .map(Remains::sound)
                 .or(() -> walk.map(old -> checked(range, Remains.of(range, read(old, range)))))
                 .orElseGet(() -> Remains.of(range, List.of()));
+    }
+
+    /** Returns whether the order with this tombstone has had its pass in the old table. */
+    boolean hasErased(long tombstone) {
+        return walk.isPresent()
+                && orders.get()
+                        .where(order -> order.offset() == tombstone && order.state() != State.ERASED)
+                        .isEmpty();
+    }
+
+    boolean hasAllOf(BatchByteRange range) {
+        return Remains.of(range, read(walk.orElseThrow(), range)).isWhole();
     }
 
     private List<StoredBatch> read(LogWalk old, BatchByteRange hole) {

@@ -2,6 +2,7 @@ package io.tidemark.repair;
 
 import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Carries out the plan for one partition. Used once, by one thread.
@@ -75,6 +77,7 @@ final class PartitionRepair {
     /** @throws StalePartitionHeadException if the partition needs a new plan */
     void run() {
         finishStoppedWork();
+        steps.finishedErasures().forEach(this::finishErasure);
         updateHeadWhile(
                 head -> head.offsets().sealed() <= steps.mergeTo(),
                 head -> new TailSealer(heads, stores.executor()).seal(partition, head));
@@ -95,6 +98,15 @@ final class PartitionRepair {
                     .ifPresent(ahead -> commit(stores.items(), ahead));
             require(head().offsets().merged() == steps.mergeFrom());
         }
+    }
+
+    /** This comes first, because a survey of the mended partition no longer sees that the tombstone is lost. */
+    private void finishErasure(long tombstone) {
+        long nowMs = stores.environment().clock().millis();
+        UnaryOperator<ErasureOrders> finish = orders -> orders.changing(
+                orders.where(order -> order.offset() == tombstone), order -> order.cleanBelow(tombstone + 1, nowMs));
+        require(ErasureOrders.update(stores.items(), partition, stores.environment(), finish)
+                .isPresent());
     }
 
     private void updateHeadWhile(Predicate<PartitionHead> isNeeded, Consumer<PartitionHead> update) {

@@ -10,6 +10,7 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Reads every byte of one partition, and plans its repair. Writes nothing. Used once, by one thread. */
 final class PartitionSurvey {
@@ -30,6 +32,7 @@ final class PartitionSurvey {
     private final PartitionId partition;
     private final PartitionHead.Offsets offsets;
     private final LogWalk walk;
+    private final Supplier<OldLog> oldFromStart;
     private final OldLog old;
     private final MarkerPlanner markers;
     private final Set<RepairPlan.DamagedSegment> segments = new LinkedHashSet<>();
@@ -48,7 +51,9 @@ final class PartitionSurvey {
         this.partition = partition;
         this.offsets = head.offsets();
         this.walk = new LogWalk(stores, partition, head);
-        this.old = new OldLog(oldStores, topic, partition, offsets.high());
+        this.oldFromStart =
+                () -> new OldLog(oldStores, topic, partition, head.offsets().high());
+        this.old = oldFromStart.get();
         this.markers = new MarkerPlanner(stores.items(), partition, head);
     }
 
@@ -67,6 +72,9 @@ final class PartitionSurvey {
         MergeCommit.findUncommitted(stores.items(), partition, offsets.merged())
                 .filter(ahead -> ahead.lastOffset() >= offsets.low() && !walk.isSound(ahead, Long.MAX_VALUE))
                 .ifPresent(ahead -> mergeTo = Math.max(mergeTo, ahead.lastOffset()));
+        List<Long> failed = new ArrayList<>(lostTombstones());
+        List<Long> finished = failed.stream().filter(this::isFinishedElsewhere).toList();
+        failed.removeAll(finished);
         return new RepairPlan(
                 topic,
                 partition,
@@ -74,12 +82,13 @@ final class PartitionSurvey {
                 lostRecords,
                 List.copyOf(losses),
                 List.copyOf(lostObjects),
-                failedErasures(),
-                new RepairPlan.Steps(List.copyOf(segments), offsets.merged(), mergeTo, markers.finish(), fingerprints));
+                failed,
+                new RepairPlan.Steps(
+                        List.copyOf(segments), offsets.merged(), mergeTo, markers.finish(), fingerprints, finished));
     }
 
     /** An order at offset 0 has nothing to remove. */
-    private List<Long> failedErasures() {
+    private List<Long> lostTombstones() {
         ErasureOrders orders =
                 offsets.erased() == 0 ? ErasureOrders.NONE : ErasureOrders.read(stores.items(), partition);
         return orders.where(ErasureOrders.Order::needsPass).stream()
@@ -88,6 +97,20 @@ final class PartitionSurvey {
                         && losses.stream()
                                 .anyMatch(loss -> loss.firstOffset() <= offset && offset <= loss.lastOffset()))
                 .toList();
+    }
+
+    /** A hole gets what the old table's pass has left. So only a sound piece that this pass has changed can have the key. */
+    private boolean isFinishedElsewhere(long tombstone) {
+        OldLog other = oldFromStart.get();
+        boolean isFinished = other.hasErased(tombstone);
+        LogWalk again = new LogWalk(stores, partition, walk.head());
+        for (long next = offsets.low(); isFinished && next < tombstone; ) {
+            Optional<LogWalk.Piece> piece = again.at(next);
+            isFinished = piece.filter(found -> found.batches().isEmpty() || other.hasAllOf(found.range()))
+                    .isPresent();
+            next = piece.map(found -> found.range().lastOffset() + 1).orElse(tombstone);
+        }
+        return isFinished;
     }
 
     /** @param from the offsets below it are deleted, or were seen before maintenance moved them */

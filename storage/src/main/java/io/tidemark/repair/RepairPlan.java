@@ -42,13 +42,15 @@ public record RepairPlan(
      * @param mergeFrom the head's {@code merged} when the plan was made
      * @param mergeTo the batches up to this offset are merged, because only a segment can have gaps; -1 if none are
      * @param fingerprints for the first offset of a piece, the entry at or below it has its {@link Remains#fingerprint}
+     * @param finishedErasures the offsets of lost tombstones whose keys have no record left
      */
     public record Steps(
             List<DamagedSegment> segments,
             long mergeFrom,
             long mergeTo,
             NavigableMap<Long, TransactionMarker> markers,
-            NavigableMap<Long, Long> fingerprints) {}
+            NavigableMap<Long, Long> fingerprints,
+            List<Long> finishedErasures) {}
 
     public record DamagedSegment(long beginOffset, long lastOffset, ObjectId object) {}
 

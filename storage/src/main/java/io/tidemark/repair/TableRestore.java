@@ -1,6 +1,10 @@
 package io.tidemark.repair;
 
+import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.MaintenancePause;
+import io.tidemark.layout.ObjectId;
+import io.tidemark.maintenance.Lanes;
 import io.tidemark.store.Backups;
 import io.tidemark.store.RuntimeEnvironment;
 import java.nio.charset.StandardCharsets;
@@ -10,9 +14,16 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /**
@@ -24,6 +35,7 @@ import java.util.zip.CRC32;
  */
 public record TableRestore(String table, String purpose, Instant time) {
     private static final int MAX_NAME_LENGTH = 255;
+    private static final int LISTS_AT_ONCE = 32;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final DateTimeFormatter IN_NAME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -79,6 +91,33 @@ public record TableRestore(String table, String purpose, Instant time) {
             environment.sleeper().sleep(POLL_INTERVAL);
             state = backups.stateOf(newTable());
         }
+    }
+
+    /**
+     * Brings back the objects that were deleted since the time. A list gives one page after the other, so the prefixes are listed
+     * side by side.
+     *
+     * @param progress gets the number of removed delete markers, on one thread at a time
+     * @return that number; empty if the bucket has never had versioning
+     */
+    public Optional<Long> bringBackObjects(
+            Backups backups, boolean withTables, Executor executor, LongConsumer progress) {
+        // These are back already, so this call only finds out whether the bucket has versions.
+        Optional<Long> marks = backups.removeDeleteMarkers(BucketMark.KEY_PREFIX, time, count -> {});
+        List<String> prefixes = new ArrayList<>(withTables ? List.of("tables/") : List.of());
+        IntStream.range(0, 16).forEach(digit -> prefixes.add(LogSegment.KEY_PREFIX + Integer.toHexString(digit)));
+        IntStream.range(0, ObjectId.PREFIX_COUNT).forEach(number -> prefixes.add(ObjectId.keyPrefix(number)));
+        Map<String, Long> counts = new HashMap<>();
+        new Lanes(executor, LISTS_AT_ONCE)
+                .forEach(
+                        marks.isEmpty() ? List.of() : prefixes,
+                        prefix -> backups.removeDeleteMarkers(prefix, time, count -> {
+                            synchronized (counts) {
+                                counts.put(prefix, count);
+                                progress.accept(counts.values().stream().reduce(0L, Long::sum));
+                            }
+                        }));
+        return marks.map(first -> counts.values().stream().reduce(first, Long::sum));
     }
 
     /** Returns false if the backups have not reached the time yet. */

@@ -25,7 +25,7 @@ public interface Backups {
     /** Returns the state of any table. Shortly after a restore has begun, its table can still be {@code MISSING}. */
     TableState stateOf(String table);
 
-    /** Begins to restore the table of the deployment as a new table. Does nothing if a table has that name. */
+    /** Begins to restore the table of the deployment as a new table that is billed by request. Does nothing if a table has that name. */
     void beginRestore(String newTable, Instant time);
 
     /**

@@ -153,6 +153,35 @@ final class LogRepairTest {
         assertThat(live.records()).hasSize(hasEarlierRecord ? 2 : 1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void erasureThatTheOldTableHasFinishedFailsOnlyIfARecordOfTheKeyIsLeft(boolean isLeft) {
+        String key = "k".repeat(LARGE);
+        live.append(10, "before");
+        live.merge();
+        live.append(10, key, "other");
+        live.merge();
+        String segment = live.rangeAt(1).orElseThrow().inObject().orElseThrow().key();
+        Bytes content = live.env.objects().get(segment, 0, 1 << 20).orElseThrow();
+        TestEnvironment.value(
+                live.process().erasures().erase(RestorableLog.ORDERS, Bytes.utf8(key), RequestDeadline.NONE));
+        RestorableLog restored = live.restoreAs("restored");
+        live.live(8);
+        if (isLeft) {
+            live.env.objects().putIfAbsent(segment, content);
+        }
+
+        RepairPlan plan = restored.repair(fromLive).get(0);
+        restored.adopt();
+
+        assertThat(plan.failedErasures()).hasSize(isLeft ? 1 : 0);
+        assertThat(restored.maintain(StoreInterceptor.NONE).failed()).hasSize(isLeft ? 1 : 0);
+        assertThat(restored.offsets()).isEqualTo(isLeft ? List.of(0L, 1L, 2L) : List.of(0L, 2L));
+        restored.live(2);
+        assertThat(ErasureOrders.read(restored.env.items(), restored.partition).orders())
+                .hasSize(isLeft ? 1 : 0);
+    }
+
     @Test
     void surveyWritesNothingAndFindsNothingInASoundLog() {
         RestorableLog restored = fridaysTable();

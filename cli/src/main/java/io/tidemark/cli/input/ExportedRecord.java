@@ -3,6 +3,7 @@ package io.tidemark.cli.input;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.tidemark.cli.input.InputException.BadRow;
+import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
@@ -18,14 +19,27 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** Reads a record as {@code tidemark read} and the HTTP API write it, with its key, headers and timestamp. */
-final class ExportedRecord {
+public final class ExportedRecord {
     private static final List<String> FIELDS = List.of("partition_id", "offset", "timestamp", "timestamp_type");
+    private static final Bytes TOO_LARGE = Bytes.utf8("\"too_large\"");
 
     private ExportedRecord() {}
 
     static boolean isOne(Map<String, String> fields) {
         return fields.keySet().containsAll(FIELDS)
                 && (fields.containsKey("value.type") || fields.containsKey("too_large"));
+    }
+
+    /** Returns whether {@code load} cannot write the record of this line because of its size. */
+    public static boolean isTooLarge(Bytes line) throws IOException {
+        if (line.size() <= ProduceLimits.MAX_RECORD_BYTES && !line.contains(TOO_LARGE)) {
+            return false;
+        }
+        try {
+            return read(0, line.utf8(), new HashMap<>()).record().payloadBytes() > ProduceLimits.MAX_RECORD_BYTES;
+        } catch (BadRow e) {
+            return true;
+        }
     }
 
     static boolean isAborted(Map<String, String> fields) {

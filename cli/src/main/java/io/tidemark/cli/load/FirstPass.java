@@ -9,6 +9,7 @@ import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
+import io.tidemark.produce.ProduceLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,9 +39,6 @@ record FirstPass(
     private static final Duration WATCH = Duration.ofSeconds(1);
 
     private static final Duration WATCH_STEP = Duration.ofMillis(50);
-
-    /** A request to the API can have 4.5 MB of binary data. */
-    private static final long MAX_RECORD_BYTES = 4_400_000;
 
     FirstPass with(LoadHistory ofTopic) {
         return new FirstPass(options, schemas, again, ofTopic, pace, report, olderFiles);
@@ -241,7 +239,7 @@ record FirstPass(
     }
 
     static void requireFitsRequest(InputSummary summary) {
-        if (summary.largestRecordBytes() > MAX_RECORD_BYTES) {
+        if (summary.largestRecordBytes() > ProduceLimits.MAX_RECORD_BYTES) {
             throw new InputException(
                     summary.largestRecordLine(), "the record has more than 4.4 MB. Write it with a Kafka client.");
         }

@@ -172,6 +172,11 @@ public final class ReadCommand implements Runnable {
         }
     }
 
+    /** Returns whether the read has reached its end, and has failed only for records that it has named. */
+    public boolean hasGaps() {
+        return hasGaps;
+    }
+
     /** Returns the options that decide the records, their order and their columns, as they were typed. */
     private Map<String, String> typedSelection(JsonNode saved) {
         // A saved token fits only the places in which its first run has searched.

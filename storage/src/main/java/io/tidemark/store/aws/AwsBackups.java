@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.DescribeContinuousBackupsRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.PointInTimeRecoveryStatus;
@@ -78,6 +79,8 @@ public final class AwsBackups implements Backups {
         RestoreTableToPointInTimeRequest.Builder request = RestoreTableToPointInTimeRequest.builder()
                 .sourceTableName(table)
                 .targetTableName(newTable)
+                // A forgotten copy of a fixed capacity would be billed for that capacity.
+                .billingModeOverride(BillingMode.PAY_PER_REQUEST)
                 .restoreDateTime(time);
         try {
             bucket.calls()

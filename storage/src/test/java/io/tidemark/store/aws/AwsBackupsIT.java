@@ -90,6 +90,9 @@ class AwsBackupsIT {
         backups.beginRestore(restored, backups.window().orElseThrow().latest());
 
         assertThat(proxy.reached("RestoreTableToPointInTime")).isEqualTo(2);
+        // The emulator ignores this field.
+        assertThat(proxy.requests("RestoreTableToPointInTime").get(0).body().utf8())
+                .contains("\"BillingModeOverride\":\"PAY_PER_REQUEST\"");
         assertThat(backups.stateOf(restored)).isEqualTo(Backups.TableState.READY);
     }
 }
