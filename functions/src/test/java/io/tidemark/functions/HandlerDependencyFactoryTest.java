@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Tidemark;
+import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.layout.StoreLayout;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.TopicName;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +36,34 @@ class HandlerDependencyFactoryTest {
                     .isEmpty();
             wiring.close();
         }
+    }
+
+    @Test
+    void topicCannotGrowPastTheLimitOfSubscribedPartitions() {
+        HandlerDependencyFactory wiring = new HandlerDependencyFactory();
+        Tidemark log = wiring.service(
+                        Map.of("QUARKUS_LAMBDA_HANDLER", "admin", "TIDEMARK_STORE", "embedded:" + directory))
+                .tidemark();
+        TopicName topic = new TopicName("orders");
+        log.topics().create(new NewTopic(topic.value(), Optional.of(1), Map.of()));
+        log.subscriptions()
+                .put(
+                        new SubscriptionRequest(
+                                topic,
+                                "s",
+                                "arn:f",
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                List.of(),
+                                Duration.ZERO),
+                        100);
+
+        assertThat(log.topics().grow(topic, 101, true).toString()).contains("more than the limit of 100");
+        assertThat(log.topics().grow(topic, 100, true)).isInstanceOf(ResultOrError.Success.class);
+        wiring.close();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.records.ReplayOptions;
 import io.tidemark.record.Bytes;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -159,9 +160,14 @@ public final class SubscriptionsCommand implements Runnable {
                 "dead_letters",
                 "decode");
         subscription.path("filters").forEach(pattern -> listing.note("Filter: " + pattern));
-        if (subscription.has("replay")) {
-            listing.note("Replay: " + subscription.path("replay"));
-        }
+        subscription
+                .optional("replay")
+                .ifPresent(replay -> listing.note("Replay from "
+                        + subscription.path("start").asText()
+                        + (replay.hasNonNull("to")
+                                ? " to "
+                                        + Instant.ofEpochMilli(replay.path("to").asLong())
+                                : "") + " " + replay.path("conditions").asText()));
         noteWhyItWaits(subscription);
         if (listing.isTable()) {
             List<JsonNode> partitions = new ArrayList<>();
@@ -254,7 +260,8 @@ public final class SubscriptionsCommand implements Runnable {
                     + " is selected. Nothing was replayed.");
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
-        fields.forEach(body::put);
+        fields.forEach((field, text) ->
+                body.set(field, field.equals("filters") ? StrictJsonMapper.read(text) : body.textNode(text)));
         JsonNode replay =
                 api.json(ApiCall.json("POST", name.path() + ":replay", body).repeatable());
         listing.say("Replaying " + PartitionRange.count(count)

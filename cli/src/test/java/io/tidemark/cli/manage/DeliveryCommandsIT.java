@@ -17,6 +17,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -179,6 +182,25 @@ final class DeliveryCommandsIT {
         assertThat(run("subscriptions describe cities s-replay").out()).contains("DONE");
         assertThat(result("subscriptions replay cities s" + selection + "o").err())
                 .contains("Nothing was replayed");
+    }
+
+    @Test
+    void replaySelectsByKeyAndByTheFieldsOfASchemaAndIsNoLeftoverOfAnApply(@TempDir Path folder) throws IOException {
+        run("schemas register ../docs/sample/order.avsc --subject sales-value");
+        for (String keyAndCity : List.of("a Oslo", "a Rome", "b Rome")) {
+            String[] parts = keyAndCity.split(" ", -1);
+            run("write sales {\"id\":7,\"city\":\"" + parts[1] + "\"} --subject sales-value --key " + parts[0]);
+        }
+        run("subscriptions create sales s" + option);
+
+        run("subscriptions replay sales s --from -1h --key a --where city=Rome --wait");
+
+        assertThat(received).map(record -> record.path("offset").asInt()).containsExactly(1);
+        assertThat(run("subscriptions describe sales s-replay --format table").out())
+                .containsPattern("Replay from 2.*\"city\":\\[\"Rome\"]");
+        Path declared = Files.writeString(folder.resolve("topics.json"), "{\"topics\":{\"sales\":{\"partitions\":1}}}");
+        CommandResult apply = run("apply " + declared);
+        assertThat(apply.out() + apply.err()).contains("subscription s").doesNotContain("s-replay");
     }
 
     @Test
