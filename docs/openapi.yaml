@@ -4283,7 +4283,7 @@ components:
           format: int64
           minimum: 0
         key_index:
-          description: Only with the config `tidemark.key.index=true`. Each offset of the partition counts in one of the fields.
+          description: Only with the config `tidemark.key.index=true`. Each offset outside `dropped_offsets` counts in one of the fields.
           type: object
           required: [indexed, missing, recent]
           properties:

@@ -96,7 +96,9 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         TreeMap<String, DataFile> files = new TreeMap<>();
         IcebergTable.liveFiles(metadata, table.operations().io()).forEach(file -> files.put(placeOf(file), file));
         String last = files.isEmpty() ? "0" : files.lastKey();
+        // Only the gap of a restore has no key, and no more rows come from there.
         Predicate<RowRemoval> isCopied = request -> !hasTopic
+                || request.keyHash().isEmpty()
                 || IntStream.range(0, request.ends().size())
                         .allMatch(i -> position.nextOffset(i) >= request.ends().get(i));
         Optional<String> start = open.stream()

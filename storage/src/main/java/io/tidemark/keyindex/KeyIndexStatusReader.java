@@ -56,7 +56,8 @@ public final class KeyIndexStatusReader {
 
     private static Status status(PartitionHead.Offsets offsets, KeyFileList list) {
         long merged = Math.max(offsets.low(), offsets.merged());
-        long indexed = list.countIndexed(offsets.low(), merged);
-        return new Status(indexed, merged - offsets.low() - indexed, offsets.high() - merged);
+        long indexed = list.countIndexed(offsets.low(), merged, offsets.dropped());
+        return new Status(
+                indexed, offsets.dropped().keptBetween(offsets.low(), merged) - indexed, offsets.high() - merged);
     }
 }

@@ -8,6 +8,7 @@ import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
 import java.nio.BufferUnderflowException;
@@ -44,23 +45,23 @@ public record KeyFileList(String topic, long merged, List<KeyFile> files, Option
 
     /** Returns the lowest offset that the index should have. */
     public static long startOf(PartitionHead.Offsets offsets) {
-        return Math.max(offsets.low(), KeyFile.limitOf(offsets.merged()) - MAX_OFFSETS);
+        return Math.max(offsets.low(), offsets.dropped().before(KeyFile.limitOf(offsets.merged()), MAX_OFFSETS));
     }
 
-    /** Returns the lowest offset from this one on that has no file. */
-    public long firstUnlisted(long from) {
-        long next = from;
+    /** Returns the lowest offset from this one on that lacks a file. Dropped offsets need none. */
+    public long firstUnlisted(long from, DroppedOffsets dropped) {
+        long next = dropped.firstKept(from);
         for (KeyFile file : files) {
-            next = file.from() <= next ? Math.max(next, file.end()) : next;
+            next = file.from() <= next ? dropped.firstKept(Math.max(next, file.end())) : next;
         }
         return next;
     }
 
     /** Returns how many of these offsets need no scan. */
-    public long countIndexed(long from, long end) {
+    public long countIndexed(long from, long end, DroppedOffsets dropped) {
         return files.stream()
                 .filter(file -> !file.isGap())
-                .mapToLong(file -> Math.max(0, Math.min(end, file.end()) - Math.max(from, file.from())))
+                .mapToLong(file -> dropped.keptBetween(Math.max(from, file.from()), Math.min(end, file.end())))
                 .sum();
     }
 

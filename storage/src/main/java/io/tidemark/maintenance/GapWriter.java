@@ -63,10 +63,10 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
     }
 
     /**
-     * Raises the end of a partition to at least this offset. Nobody may append from {@link #mergeAll} on, until this method has
+     * Raises the end of a partition to at least this offset, and returns all its gaps. Nobody may append from {@link #mergeAll} on, until this method has
      * returned once: a merge would commit the empty segment of a stopped call in place of the new records.
      */
-    public void dropUpTo(PartitionId partition, long end) {
+    public DroppedOffsets dropUpTo(PartitionId partition, long end) {
         PartitionHeadStore heads = new PartitionHeadStore(items);
         MergeCommit commit = new MergeCommit(items, partition);
         while (true) {
@@ -74,7 +74,7 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
             long begin = head.offsets().merged();
             Optional<LogSegment> segment = MergeCommit.findUncommitted(items, partition, begin);
             if (segment.isEmpty() && head.offsets().high() >= end) {
-                return;
+                return head.offsets().dropped();
             }
             if (!head.tail().isEmpty() || MergePlan.hasPages(head)) {
                 throw new IllegalStateException("another process writes to partition " + partition);

@@ -166,7 +166,9 @@ final class IndexKeysStep implements MaintenanceStep {
             if (!useless.isEmpty()) {
                 return replace(useless, List.of());
             }
-            long gap = list.files().size() < KeyFileList.MAX_FILES - 1 ? list.firstUnlisted(start) : merged;
+            long gap = list.files().size() < KeyFileList.MAX_FILES - 1
+                    ? list.firstUnlisted(start, job.head().offsets().dropped())
+                    : merged;
             Optional<KeyFile> outdated = list.files().stream()
                     .filter(file -> isStale(file) || (file.hasObject() && file.from() < start))
                     // Each erasure makes many files due at once. The last of them must get its turn too.

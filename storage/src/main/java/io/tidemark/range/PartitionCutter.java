@@ -72,12 +72,18 @@ final class PartitionCutter {
                 .map(snapshot::searchStart)
                 .orElse(cursor.end());
         Offsets wanted = Offsets.forward(cursor.next(), cursor.end()).within(snapshot.logStartOffset(), end);
-        return (long) Math.ceil(wanted.count() * bytesPerOffset(snapshot.head()));
+        return (long) Math.ceil(snapshot.head().offsets().dropped().keptBetween(wanted.from(), wanted.end())
+                * bytesPerOffset(snapshot.head()));
     }
 
     private static double bytesPerOffset(PartitionHead head) {
         return (double) Math.max(1, head.sizeBytes())
-                / Math.max(1, head.offsets().high() - head.offsets().low());
+                / Math.max(
+                        1,
+                        head.offsets()
+                                .dropped()
+                                .keptBetween(
+                                        head.offsets().low(), head.offsets().high()));
     }
 
     /** @param hasTime asked after each range, so that each call gets somewhere */

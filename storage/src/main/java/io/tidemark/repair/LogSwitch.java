@@ -7,10 +7,12 @@ import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
+import io.tidemark.layout.RowRemoval;
 import io.tidemark.layout.SchemaGuidItem;
 import io.tidemark.layout.SchemaItem;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TableIdItem;
+import io.tidemark.layout.TableItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
@@ -37,6 +39,7 @@ import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaType;
 import io.tidemark.subject.StoredSchema;
 import io.tidemark.sweep.BucketOwnership;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.transaction.InitProducerIdParameters;
@@ -48,6 +51,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -60,7 +64,7 @@ import java.util.stream.Stream;
  * saved position goes on. No transaction commits whose records may be dropped. No removed user or ACL comes back.
  *
  * <p><b>The steps.</b> Both tables are {@linkplain RetiredTable retired}, so nobody else writes. The restored one takes the ids and
- * users of the old one, gets its gaps, ends its transactions, takes the bucket, and is revived. A second run goes on after any stop.
+ * users of the old one, gets its gaps with requests to remove their Iceberg rows, ends its transactions, takes the bucket, and is revived. A second run goes on after any stop.
  *
  * <p>Where the old log is gone, a number continues at the time since 2026, which none grows fast enough to pass. A fixed distance
  * would give two restores of one backup the same numbers.
@@ -161,22 +165,28 @@ public final class LogSwitch {
         gaps.mergeAll(topic, partitions);
         Map<PartitionId, PartitionHead> oldHeads =
                 old.map(log -> new PartitionHeadStore(log).readAll(partitions)).orElse(Map.of());
-        new Lanes(environment.executor(), AT_ONCE)
-                .forEach(
-                        List.copyOf(new PartitionHeadStore(items)
-                                .readAll(partitions)
-                                .entrySet()),
-                        own -> gaps.dropUpTo(
-                                own.getKey(),
-                                nextOffset(own.getValue().offsets(), Optional.ofNullable(oldHeads.get(own.getKey())))));
+        Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(items).readAll(partitions);
+        boolean hasRows = items.get(TableItem.key(topic.name())).isPresent();
+        new Lanes(environment.executor(), AT_ONCE).forEach(List.copyOf(heads.keySet()), partition -> {
+            Optional<PartitionHead.Offsets> used =
+                    Optional.ofNullable(oldHeads.get(partition)).map(PartitionHead::offsets);
+            long end = nextOffset(Objects.requireNonNull(heads.get(partition)).offsets(), used);
+            for (DroppedOffsets.Range gap : gaps.dropUpTo(partition, end).ranges()) {
+                if (hasRows
+                        && used.filter(known -> known.dropped().ranges().contains(gap))
+                                .isEmpty()) {
+                    RowRemoval rows = RowRemoval.of(partition, Bytes.EMPTY, gap.from(), gap.to());
+                    items.put(rows.key(), rows.encode(), List.of(ItemFormatVersion.absentCondition()));
+                }
+            }
+        });
         return !oldHeads.isEmpty();
     }
 
     /** The gap also has the old end, so that a condition with that end differs from one with the new end. */
-    private long nextOffset(PartitionHead.Offsets own, Optional<PartitionHead> old) {
+    private long nextOffset(PartitionHead.Offsets own, Optional<PartitionHead.Offsets> old) {
         long jump = since2026(ChronoUnit.MICROS);
-        return old.map(PartitionHead::offsets)
-                .map(used -> used.high() == own.high() && used.dropped().equals(own.dropped())
+        return old.map(used -> used.high() == own.high() && used.dropped().equals(own.dropped())
                         ? own.high()
                         : used.high() + 1)
                 .orElse(jump > own.high() ? jump : own.high() + SHORTEST_JUMP);

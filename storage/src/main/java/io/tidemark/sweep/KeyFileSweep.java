@@ -35,7 +35,7 @@ record KeyFileSweep(ItemStore items, ObjectStore objects, PartitionId partition)
                         .isPresent();
             }
             long start = KeyFileList.startOf(offsets);
-            return list.firstUnlisted(start) < offsets.merged()
+            return list.firstUnlisted(start, offsets.dropped()) < offsets.merged()
                     || present.stream().anyMatch(file -> file.hasObject() && file.from() < start);
         } catch (StoreUnavailableException e) {
             LOG.warn("the sweep cannot check a key index, partition={} reason={}", partition, e.getMessage());

@@ -46,6 +46,15 @@ public record DroppedOffsets(List<Range> ranges) {
         return offset;
     }
 
+    /** Returns the lowest offset from this one on that is not dropped. */
+    public long firstKept(long offset) {
+        return ranges.stream()
+                .filter(range -> range.from() <= offset && offset < range.to())
+                .mapToLong(Range::to)
+                .findFirst()
+                .orElse(offset);
+    }
+
     /** Returns whether only a reader of dropped records can have seen the partition end at this offset. */
     public boolean isDroppedEnd(long end) {
         return ranges.stream().anyMatch(range -> range.from() < end && end < range.to());

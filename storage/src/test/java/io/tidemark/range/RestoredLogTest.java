@@ -3,14 +3,19 @@ package io.tidemark.range;
 import static io.tidemark.range.RangeTestTopic.limits;
 import static io.tidemark.range.RangeTestTopic.times;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.maintenance.GapWriter;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionReader;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
+import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -73,6 +78,24 @@ final class RestoredLogTest {
         restore();
 
         assertRefused(log.reader.histogram(query, 1, token, RequestDeadline.NONE), "which ends at 2");
+    }
+
+    @Test
+    void recordsAfterAJumpHaveTheirShareOfTheBytesOfASplit() {
+        PartitionId partition = log.topic.partition(1);
+        long jump = 1L << 40;
+        GapWriter gaps = new GapWriter(log.objects(), log.items(), log.environment());
+        gaps.mergeAll(log.topic, List.of(partition));
+        gaps.dropUpTo(partition, jump);
+        log.append(1, 1, 60, 70, 80, 90, 100);
+
+        assertThat(new PartitionReader(new PartitionHeadStore(log.items()), log.objects())
+                        .read(
+                                partition,
+                                snapshot -> PartitionCutter.estimateBytes(
+                                        snapshot, new PartitionCursor(1, jump, jump + 5, 0), TimeRange.ALL))
+                        .orElseThrow())
+                .isCloseTo(log.head(partition).sizeBytes() / 2, within(1L));
     }
 
     @Test

@@ -41,6 +41,7 @@ import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.DroppedOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -569,13 +570,13 @@ final class LogRepairTest {
         live.merge();
         live.lose(1);
         live.run(StoreInterceptor.NONE, MaintenanceStepName.INDEX_KEYS);
-        assertThat(KeyFileList.read(live.env.items(), live.partition).countIndexed(0, 2))
+        assertThat(KeyFileList.read(live.env.items(), live.partition).countIndexed(0, 2, DroppedOffsets.NONE))
                 .isEqualTo(1);
 
         live.repair(ALONE);
         live.live(1);
 
-        assertThat(KeyFileList.read(live.env.items(), live.partition).countIndexed(0, 2))
+        assertThat(KeyFileList.read(live.env.items(), live.partition).countIndexed(0, 2, DroppedOffsets.NONE))
                 .isEqualTo(2);
     }
 

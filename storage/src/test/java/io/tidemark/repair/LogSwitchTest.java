@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Tidemark;
 import io.tidemark.access.AccessStore;
 import io.tidemark.group.GroupId;
+import io.tidemark.keyindex.KeyIndexStatusReader;
+import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.TopicItem;
@@ -374,6 +376,23 @@ final class LogSwitchTest {
                         .get(0)
                         .skipped())
                 .isEqualTo(3);
+    }
+
+    @Test
+    void keyIndexLeavesOutAJump() {
+        RestorableLog restored = switchAfterThreeRecords(true);
+        restored.append(RestorableLog.LARGE, "k1", "k2");
+        Tidemark log = restored.process();
+        Topic topic = value(log.topics().describe(ORDERS.topic()));
+
+        assertThat(log.keyIndexes().read(topic, List.of(ORDERS)))
+                .containsEntry(0, new KeyIndexStatusReader.Status(0, 2, 2));
+        restored.live(2);
+        assertThat(log.keyIndexes().read(topic, List.of(ORDERS)))
+                .containsEntry(0, new KeyIndexStatusReader.Status(4, 0, 0));
+        assertThat(KeyFileList.read(restored.env.items(), restored.partition).files())
+                .hasSize(2);
+        restored.assertSound();
     }
 
     @Test

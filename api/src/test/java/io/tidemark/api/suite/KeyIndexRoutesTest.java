@@ -10,6 +10,7 @@ import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicPartition;
@@ -37,7 +38,7 @@ abstract class KeyIndexRoutesTest {
         append(0, 40);
         maintain();
         append(40, 80);
-        assertThat(KeyFileList.read(env.items(), topic.partition(0)).countIndexed(0, 40))
+        assertThat(KeyFileList.read(env.items(), topic.partition(0)).countIndexed(0, 40, DroppedOffsets.NONE))
                 .isEqualTo(20);
 
         assertThat(read("key=tea")).isEqualTo(series(0, 5, 16));
