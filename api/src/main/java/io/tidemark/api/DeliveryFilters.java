@@ -1,6 +1,5 @@
 package io.tidemark.api;
 
-import java.util.Optional;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -15,6 +14,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
+import java.util.Optional;
 
 /** Makes the filters of subscriptions by Lambda's rules, and those of replays by the rules of reads. Thread-safe. */
 public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Compiler {

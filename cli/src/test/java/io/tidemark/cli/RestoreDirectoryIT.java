@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.LocalServer;
@@ -97,7 +98,7 @@ class RestoreDirectoryIT {
                 KafkaConsumer<String, String> consumer = consumer(server)) {
             consumer.assign(List.of(ORDERS));
             consumer.seek(ORDERS, 5);
-            long end = consumer.endOffsets(List.of(ORDERS)).get(ORDERS);
+            long end = requireNonNull(consumer.endOffsets(List.of(ORDERS)).get(ORDERS));
             assertThat(end).isGreaterThan(1L << 32);
             ConditionWaiter.holds(
                     "the consumer is at the end",
@@ -177,7 +178,9 @@ class RestoreDirectoryIT {
                 KafkaConsumer<String, String> consumer = consumer(server)) {
             write(server, "f");
             assertThat(run(server, "read", "orders", "--format=value")).isEqualTo("a\nb\nf\n");
-            assertThat(consumer.committed(Set.of(ORDERS)).get(ORDERS).offset()).isEqualTo(1);
+            assertThat(requireNonNull(consumer.committed(Set.of(ORDERS)).get(ORDERS))
+                            .offset())
+                    .isEqualTo(1);
         }
     }
 

@@ -194,7 +194,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
                 return takeTooLarge(delivered(DeadLetterTopics.withoutContent(tooLarge)));
             }
             DeliveredRecord stored = delivered(tooLarge);
-            return isLeftOut.test(tooLarge) || filter.test(stored) == Verdict.PASSED_OVER
+            return (isLeftOut.test(tooLarge) || filter.test(stored) == Verdict.PASSED_OVER)
                     ? cut(tooLarge.offset() + 1)
                     : takeTooLarge(stored);
         }

@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -71,7 +72,7 @@ final class TimeStepSimulationTest {
         SeededTestRunner.forEach(8, 80, seed -> new Run(seed, seen).run());
 
         assertThat(seen).containsKeys("match", "no match", "match during a write", "swap", "repair", "gap", "hint");
-        assertThat(seen.get("match")).as("%s", seen).isGreaterThan(seen.get("store") / 10);
+        assertThat(seen.get("match")).as("%s", seen).isGreaterThan(seen.getOrDefault("store", 0) / 10);
     }
 
     private static final class Run extends OwnedLog {
@@ -123,7 +124,7 @@ final class TimeStepSimulationTest {
             if (losesCalls) {
                 faults.loseIf(call -> isComparing || !call.isWrite() || random.nextInt(60) > 0
                         ? Optional.empty()
-                        : Optional.of(FaultInjector.Loss.values()[random.nextInt(FaultInjector.Loss.values().length)]));
+                        : Optional.of(anyOf(random, FaultInjector.Loss.values())));
             }
         }
 
@@ -193,7 +194,7 @@ final class TimeStepSimulationTest {
                     known.producerId(),
                     known.epoch(),
                     sequences.merge(number, records.size(), Integer::sum) - records.size()));
-            CompressionCodec codec = CompressionCodec.values()[random.nextInt(CompressionCodec.values().length)];
+            CompressionCodec codec = anyOf(random, CompressionCodec.values());
             return new PartitionBatch(
                     partition(number), BatchWriter.write(records, codec, sequence, writer.isPresent()));
         }
@@ -319,10 +320,7 @@ final class TimeStepSimulationTest {
         }
 
         private ListOffsetsRequest anyRequest() {
-            return new ListOffsetsRequest(
-                    IsolationLevel.values()[random.nextInt(IsolationLevel.values().length)],
-                    false,
-                    List.of(anyQuery()));
+            return new ListOffsetsRequest(anyOf(random, IsolationLevel.values()), false, List.of(anyQuery()));
         }
 
         private OffsetQuery anyQuery() {
@@ -347,5 +345,9 @@ final class TimeStepSimulationTest {
         private static <T> Optional<T> valueOf(ResultOrError<T> answer) {
             return answer instanceof ResultOrError.Success<T> success ? Optional.of(success.value()) : Optional.empty();
         }
+    }
+
+    private static <T> T anyOf(RandomGenerator random, T[] values) {
+        return values[random.nextInt(values.length)];
     }
 }

@@ -142,7 +142,7 @@ final class TimeStepsTest {
     @Test
     void stepsOutliveMergesAndJoins() {
         for (int day = 0; day < 8; day++) {
-            append(0, 10 * day, 10 * day + 1);
+            append(0, 10L * day, 10L * day + 1);
             maintain();
         }
 

@@ -31,6 +31,8 @@ class BatchHeaderValidatorTest {
 
         lenient().rejects(Bytes.concat(List.of(batch, batch)), KafkaError.INVALID_RECORD);
         assertThat(lenient().accepts(Bytes.concat(List.of(batch, Bytes.utf8("junk!")))))
+                .usingRecursiveComparison()
+                .withEqualsForType(Bytes::equals, Bytes.class)
                 .isEqualTo(lenient().accepts(batch));
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.repair;
 
 import static io.tidemark.repair.RestorableLog.ORDERS;
 import static io.tidemark.simulation.TestEnvironment.value;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -253,7 +254,8 @@ final class LogSwitchTest {
 
         AccessStore.Contents now = new AccessStore(restored.env.items()).load();
         assertThat(now.users()).containsOnlyKeys("ann", "eve");
-        assertThat(now.users().get("ann").salt()).isEqualTo(credential(2).salt());
+        assertThat(requireNonNull(now.users().get("ann")).salt())
+                .isEqualTo(credential(2).salt());
     }
 
     @Test
@@ -355,10 +357,12 @@ final class LogSwitchTest {
         RestorableLog restored = switchAfterThreeRecords(true);
         Tidemark log = restored.process();
 
-        assertThat(value(log.readableRanges(Map.of(ORDERS, 0L)).get(ORDERS)).endOfRecords())
+        assertThat(value(requireNonNull(log.readableRanges(Map.of(ORDERS, 0L)).get(ORDERS)))
+                        .endOfRecords())
                 .isEqualTo(2);
         restored.append(10, "k1", "k2", "k3");
-        assertThat(value(log.readableRanges(Map.of(ORDERS, 0L)).get(ORDERS)).lagOf(1))
+        assertThat(value(requireNonNull(log.readableRanges(Map.of(ORDERS, 0L)).get(ORDERS)))
+                        .lagOf(1))
                 .isEqualTo(4);
         assertThat(value(log.queues().admin().describe(queue)).lag()).isEqualTo(5);
 

@@ -34,6 +34,7 @@ final class ReleasedCursorsIT {
     Path directory;
 
     @AutoClose
+    @SuppressWarnings("NullAway.Init") // Each test starts it.
     private LocalServer server;
 
     private void startOnTheDataOf(String release) throws IOException, StartupException {

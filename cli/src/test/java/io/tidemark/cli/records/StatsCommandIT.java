@@ -221,9 +221,10 @@ class StatsCommandIT {
     private static void createMany(String name) {
         Topic topic = create(name);
         IntStream.range(0, 120)
-                .forEach(i -> topic.write(NewRecord.of(Map.of("i", i, "g", i % 4, "n", i % 10 == 3 ? "n/a" : i + ".1"))
-                        .partition(i % 3)
-                        .time(START.plusSeconds(20_000L * (i / 3 % 9)))));
+                .forEach(i -> topic.write(
+                        NewRecord.of(Map.<String, Object>of("i", i, "g", i % 4, "n", i % 10 == 3 ? "n/a" : i + ".1"))
+                                .partition(i % 3)
+                                .time(START.plusSeconds(20_000L * (i / 3 % 9)))));
     }
 
     private static Topic create(String name, String... values) {

@@ -48,8 +48,7 @@ public final class ListOffsetsApi {
     public CompletableFuture<KafkaReply> handle(ListOffsetsRequest request, ClientRequestContext source) {
         return request.topics().size() <= MAX_TOPICS_AT_ONCE
                 ? start(request, source)
-                : CompletableFuture.supplyAsync(() -> start(request, source), workers)
-                        .thenCompose(reply -> reply);
+                : CompletableFuture.completedFuture(request).thenComposeAsync(each -> start(each, source), workers);
     }
 
     private CompletableFuture<KafkaReply> start(ListOffsetsRequest request, ClientRequestContext source) {
