@@ -33,6 +33,7 @@ final class CopyWaitsTest {
         RemoteProcess.Cost cost = process.cost(() -> lake.run(() -> true));
 
         assertThat(cost.bytes()).isBetween(27_000_000L, 29_000_000L);
-        assertThat(cost.roundTrips()).isLessThanOrEqualTo(27);
+        // Two of them ask for waiting erasures, one in each pass of the run.
+        assertThat(cost.roundTrips()).isLessThanOrEqualTo(29);
     }
 }
