@@ -1,6 +1,6 @@
 /** Views for subscriptions. */
 
-import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user } from './api.js';
+import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user, withQuery } from './api.js';
 import { ask, requireSame, reportDone } from './dialog.js';
 import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, textInput, title } from './dom.js';
 import { AGE_NOTE, count, fromInput, moment, number, roughDuration, sum, TIME_EXAMPLES, toInput, words, ZONE } from './format.js';
@@ -204,15 +204,28 @@ function askToReplay(subscription, after) {
       h('div', { class: 'pair' }, field('From', from, ZONE), field('To', to, 'optional')), field('Where', where, 'optional')],
     verb: 'Replay',
     change: async () => {
-      const body = { from: timeOf(from), to: to.value.trim() ? timeOf(to) : undefined, where: where.value.trim() || undefined };
-      const { warning } = await post(`${pathOf(subscription)}:replay`, body);
-      if (warning) {
-        throw new Error(warning);
-      }
-      return 'The replay has started.';
+      const body = { from: timeOf(from), ...(to.value.trim() && { to: timeOf(to) }), ...(where.value.trim() && { where: where.value.trim() }) };
+      const records = await countSelected(subscription.topic_name, body);
+      await post(`${pathOf(subscription)}:replay`, body);
+      return `Replaying ${count(records, 'record')}${subscription.filters.length ? ', or those of them that pass the filters' : ''}.`;
     },
     after,
   });
+}
+
+/** Fails where a replay would send nothing, or could not decide about a record. */
+async function countSelected(topic, selection) {
+  let page;
+  do {
+    page = await get(withQuery(`${topicPath(topic)}/histogram`, { ...selection, buckets: 1, ...(page && { page_token: page.next_page_token }) }));
+    if (page.uncompared?.needs_decimal_mark) {
+      throw new Error(`Whether ${page.uncompared.example.value} matches depends on the decimal mark. Use "tidemark subscriptions replay --decimal-mark".`);
+    }
+  } while (page.next_page_token);
+  if (!page.data[0]?.at_most) {
+    throw new Error('This selects no record.');
+  }
+  return page.data[0].at_most;
 }
 
 function askToRedrive(subscription, after) {

@@ -131,6 +131,9 @@ class SubscriptionsPageIT extends PageWithLogins {
         open(operator(), view);
 
         user.click("Replay");
+        user.fill("Where", "city=Olso");
+        user.click("Replay");
+        user.sees("dialog", "This selects no record.");
         user.fill("Where", "city=Oslo");
         user.looksAt("replay-form");
         user.confirm("Replay");
