@@ -159,14 +159,15 @@ public final class TimeStepIndex extends ForwardingItemStore {
 
     /** Returns a hint for the next process: the steps and the fingerprint of each partition, and a CRC-32C. */
     public synchronized Bytes save() {
-        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(usedBytes + 8)).putInt(HINT_FORMAT);
+        byte[] hint = new byte[Math.toIntExact(usedBytes + 8)];
+        ByteBuffer out = ByteBuffer.wrap(hint).putInt(HINT_FORMAT);
         partitions.forEach((partition, steps) -> {
             UUID topic = partition.topic().value();
             out.putLong(topic.getMostSignificantBits()).putLong(topic.getLeastSignificantBits());
             steps.encode(out.putInt(partition.partition()).putLong(fingerprint(partition)));
         });
-        out.putInt(Bytes.wrap(out.array()).slice(0, out.position()).crc32c());
-        return Bytes.wrap(out.array()).slice(0, out.position());
+        out.putInt(Bytes.wrap(hint).slice(0, out.position()).crc32c());
+        return Bytes.wrap(hint).slice(0, out.position());
     }
 
     /** Takes the steps of each partition that is as it was at {@link #save}. Call it before the first write. */

@@ -93,7 +93,7 @@ final class TimeStepSimulationTest {
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.seen = seen;
             this.losesCalls = random.nextInt(3) == 0;
-            this.limitBytes = random.nextInt(4) == 0 ? 700 + random.nextInt(1_000) : ROOMY_BYTES;
+            this.limitBytes = random.nextInt(4) == 0 ? 700L + random.nextInt(1_000) : ROOMY_BYTES;
             this.lateOneIn = List.of(2, 10, 1_000).get(random.nextInt(3));
         }
 
@@ -324,7 +324,7 @@ final class TimeStepSimulationTest {
         }
 
         private OffsetQuery anyQuery() {
-            long timestamp = random.nextInt(8) == 0 ? -1 - random.nextInt(7) : anyTime();
+            long timestamp = random.nextInt(8) == 0 ? -1L - random.nextInt(7) : anyTime();
             return new OffsetQuery(partition(anyPartition()), timestamp, Optional.empty());
         }
 

@@ -45,6 +45,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -325,12 +326,15 @@ final class ExpandingInputsIT {
         start(SMALL_HEAP);
         create("t", 1, 32, LARGE_BATCHES);
         append("t", 32, 1, plain(4_000_000));
+        // The steps do not answer a lookup of the largest timestamp, so it reads the batches.
         ListOffsetsRequestData lookup = new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setTopics(List.of(new ListOffsetsTopic()
                         .setName("t")
                         .setPartitions(IntStream.range(0, 32)
-                                .mapToObj(partition -> new ListOffsetsPartition().setPartitionIndex(partition))
+                                .mapToObj(partition -> new ListOffsetsPartition()
+                                        .setPartitionIndex(partition)
+                                        .setTimestamp(ListOffsetsRequest.MAX_TIMESTAMP))
                                 .toList())));
 
         assertThat(together(16, RawClient.request(lookup), fetch("t", 32)))
