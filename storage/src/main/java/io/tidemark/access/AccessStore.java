@@ -9,7 +9,6 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemStore;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
@@ -77,15 +76,12 @@ public final class AccessStore {
 
     private Contents read(long version) {
         SortedMap<String, ScramCredential> users = new TreeMap<>();
-        new ItemIterator(items, UserItem.range(ITEMS_PER_QUERY)).forEachRemaining(entry -> {
-            UserItem user = UserItem.decode(entry.key(), entry.item());
-            users.put(user.name(), user.credential());
-        });
-        List<AclBinding> acls = new ArrayList<>();
-        new ItemIterator(items, AclItem.range(ITEMS_PER_QUERY))
-                .forEachRemaining(entry ->
-                        acls.add(AclItem.decode(entry.key(), entry.item()).acl()));
-        return new Contents(version, Collections.unmodifiableSortedMap(users), List.copyOf(acls));
+        ItemIterator.stream(items, UserItem.range(ITEMS_PER_QUERY), UserItem::decode)
+                .forEach(user -> users.put(user.name(), user.credential()));
+        List<AclBinding> acls = ItemIterator.stream(items, AclItem.range(ITEMS_PER_QUERY), AclItem::decode)
+                .map(AclItem::acl)
+                .toList();
+        return new Contents(version, Collections.unmodifiableSortedMap(users), acls);
     }
 
     /** Returns whether there is a user. Reads at most one item. */

@@ -21,12 +21,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,8 +98,7 @@ public final class GroupStore {
 
     /** Works like {@link #all}, but leaves out the groups before {@code first}. */
     public Stream<Group> from(Optional<GroupId> first) {
-        ItemIterator entries = new ItemIterator(items, GroupItem.range(first, GROUPS_PER_QUERY));
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false)
+        return ItemIterator.stream(items, GroupItem.range(first, GROUPS_PER_QUERY), ItemQueryResult.ItemWithKey::new)
                 .flatMap(entry -> decodeOrLog(entry).stream())
                 .filter(group -> !group.isUnused());
     }

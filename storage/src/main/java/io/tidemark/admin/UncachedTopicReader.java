@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /** Reads topics directly from the store, without a cache. Thread-safe. */
 final class UncachedTopicReader {
@@ -89,10 +88,7 @@ final class UncachedTopicReader {
      * have already started, and then throws the exception.
      */
     void forEachPartition(Topic topic, Consumer<PartitionId> write) {
-        List<PartitionId> partitions = IntStream.range(0, topic.partitionCount())
-                .mapToObj(topic::partition)
-                .toList();
-        ParallelTaskRunner.map(executor, MAX_CONCURRENT_WRITES, partitions, partition -> {
+        ParallelTaskRunner.map(executor, MAX_CONCURRENT_WRITES, topic.partitions(), partition -> {
             write.accept(partition);
             return true;
         });

@@ -92,15 +92,17 @@ final class OrphanObjectAudit {
         items.get(PartitionHead.key(partition))
                 .map(item -> PartitionHead.decode(PartitionHead.key(partition), item))
                 .ifPresent(head -> addObjectsOfBatches(head.tail()));
-        new ItemIterator(items, BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY))
-                .forEachRemaining(entry -> addObjectsOfBatches(
-                        BatchReferencePage.decode(entry.key(), entry.item()).references()));
+        ItemIterator.stream(
+                        items,
+                        BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY),
+                        BatchReferencePage::decode)
+                .forEach(page -> addObjectsOfBatches(page.references()));
         SwapItem.read(items, partition)
                 .swap()
                 .ifPresent(swap -> referenced.add(swap.result().object()));
-        new ItemIterator(items, LogSegment.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY))
-                .forEachRemaining(entry -> referenced.add(
-                        LogSegment.decode(entry.key(), entry.item()).object()));
+        ItemIterator.stream(
+                        items, LogSegment.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY), LogSegment::decode)
+                .forEach(segment -> referenced.add(segment.object()));
     }
 
     private void addObjectsOfBatches(List<BatchReference> references) {

@@ -6,6 +6,7 @@ import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.EarlyDownloads;
@@ -20,10 +21,7 @@ import io.tidemark.store.ObjectRange;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.function.Function;
-import java.util.stream.StreamSupport;
 
 /**
  * Checks the stored data of one partition: the head, all batches, the time index and the transactions. Not thread-safe.
@@ -112,7 +110,7 @@ record PartitionAudit(
             // The walk through the segments reports it.
             begin = Optional.empty();
         }
-        return begin.or(() -> offsetOfFirst(LogSegment.atOrBelow(partition.id(), offset)))
+        return begin.or(() -> PartitionItemKeys.firstOffset(items, LogSegment.atOrBelow(partition.id(), offset)))
                 .orElse(offset);
     }
 
@@ -122,7 +120,7 @@ record PartitionAudit(
         if (next >= end) {
             return;
         }
-        long first = offsetOfFirst(BatchReferencePage.atOrBelow(partition.id(), next))
+        long first = PartitionItemKeys.firstOffset(items, BatchReferencePage.atOrBelow(partition.id(), next))
                 .orElse(next);
         Iterator<Optional<BatchReferencePage>> entries = readAhead(
                 BatchReferencePage.between(partition.id(), first, end, ITEMS_PER_QUERY),
@@ -144,24 +142,11 @@ record PartitionAudit(
             ItemRangeQuery query,
             Function<ItemQueryResult.ItemWithKey, Optional<T>> decode,
             Function<T, List<ObjectRange>> rangesOf) {
-        Spliterator<ItemQueryResult.ItemWithKey> entries =
-                Spliterators.spliteratorUnknownSize(new ItemIterator(items, query), Spliterator.ORDERED);
         return objects.along(
-                StreamSupport.stream(entries, false).map(decode).iterator(),
+                ItemIterator.stream(items, query, ItemQueryResult.ItemWithKey::new)
+                        .map(decode)
+                        .iterator(),
                 part -> part.map(rangesOf).orElse(List.of()));
-    }
-
-    /**
-     * Returns the start offset of the first page or segment that the query finds, if any. Takes the offset from the
-     * item's key, so it works even if the item is corrupt.
-     */
-    private Optional<Long> offsetOfFirst(ItemRangeQuery range) {
-        ItemIterator entries = new ItemIterator(items, range);
-        if (!entries.hasNext()) {
-            return Optional.empty();
-        }
-        String sort = entries.next().key().sortKey();
-        return Optional.of(Long.parseLong(sort.substring(sort.indexOf('#') + 1)));
     }
 
     /**

@@ -26,7 +26,6 @@ import io.tidemark.transaction.TransactionCoordinator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Writes to the partitions of internal topics. Each of these partitions has one leader at a time. Appends of former
@@ -57,9 +56,7 @@ public final class InternalTopicWriter {
      * empty if the partition has no leader. Reads all heads with one request.
      */
     public List<Optional<String>> leaders(Topic topic) {
-        List<PartitionId> ids = IntStream.range(0, topic.partitionCount())
-                .mapToObj(topic::partition)
-                .toList();
+        List<PartitionId> ids = topic.partitions();
         Map<PartitionId, PartitionHead> read = heads.readAll(ids);
         return ids.stream()
                 .map(id -> Optional.ofNullable(read.get(id))

@@ -7,7 +7,6 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemStore;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -95,11 +94,9 @@ public final class ServerRegistry {
 
     /** Returns all servers, including crashed servers that were not removed yet. */
     public List<Server> all() {
-        List<Server> servers = new ArrayList<>();
-        new ItemIterator(items, ServerRegistrationItem.range(PAGE_SIZE))
-                .forEachRemaining(
-                        entry -> servers.add(Server.of(ServerRegistrationItem.decode(entry.key(), entry.item()))));
-        return servers;
+        return ItemIterator.stream(items, ServerRegistrationItem.range(PAGE_SIZE), ServerRegistrationItem::decode)
+                .map(Server::of)
+                .toList();
     }
 
     /**

@@ -51,10 +51,8 @@ final class AbortedTransactionLoader {
      * @return the offset up to which all aborted transactions are loaded: {@code to}, or less after an early stop
      */
     private long load(long from, long to) {
-        ItemIterator entries = new ItemIterator(items, AbortedTransaction.from(partition, from, ITEMS_PER_QUERY));
-        while (entries.hasNext()) {
-            ItemQueryResult.ItemWithKey entry = entries.next();
-            AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
+        for (AbortedTransaction aborted : ItemIterator.each(
+                items, AbortedTransaction.from(partition, from, ITEMS_PER_QUERY), AbortedTransaction::decode)) {
             loaded.add(aborted);
             // The items come in the order of the aborts. Transactions that aborted later have no records below
             // stableOffset. So all aborted transactions with records below stableOffset are loaded now.

@@ -5,7 +5,6 @@ import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemStore;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The place in the table where one server publishes its usage, and finds that of the others. Thread-safe. */
@@ -58,10 +57,8 @@ public final class SharedUsage {
     }
 
     private List<ServerUsageItem> others() {
-        List<ServerUsageItem> all = new ArrayList<>();
-        new ItemIterator(items, ServerUsageItem.range(PAGE_SIZE))
-                .forEachRemaining(entry -> all.add(ServerUsageItem.decode(entry.key(), entry.item())));
-        all.removeIf(server -> server.incarnationId().equals(incarnationId));
-        return all;
+        return ItemIterator.stream(items, ServerUsageItem.range(PAGE_SIZE), ServerUsageItem::decode)
+                .filter(server -> !server.incarnationId().equals(incarnationId))
+                .toList();
     }
 }

@@ -91,9 +91,7 @@ public final class DeadLetterTopics {
     /** Creates the topic for dead letters, unless it already exists. */
     public ResultOrError<Topic> createTopic(TopicName name) {
         ResultOrError<Topic> created = topics.create(new NewTopic(name.value(), Optional.of(1), CONFIGS));
-        boolean exists = created instanceof ResultOrError.Failure<Topic> refused
-                && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
-        return exists ? topics.describe(name) : created;
+        return created.hasError(KafkaError.TOPIC_ALREADY_EXISTS) ? topics.describe(name) : created;
     }
 
     /** Appends a record, which was read from the partition {@code read}, to the topic for dead letters. */
@@ -146,8 +144,7 @@ public final class DeadLetterTopics {
     private ResultOrError<BatchAppendResult> write(TopicName topic, List<NewRecord> letters) {
         Bytes batch = BatchWriter.plain(letters, Optional.empty());
         ResultOrError<BatchAppendResult> answer = tryToAppend(topic, batch);
-        boolean isMissing = answer instanceof ResultOrError.Failure<BatchAppendResult> refused
-                && refused.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+        boolean isMissing = answer.hasError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
         return isMissing ? createTopic(topic).then(created -> tryToAppend(topic, batch)) : answer;
     }
 

@@ -142,10 +142,7 @@ final class PartitionDeliveryWorker {
         TopicPartition name =
                 new TopicPartition(subscription.topic(), id.partition().partition());
         ResultOrError<ResolvedPartition> found = reader.partitions().find(name);
-        return found instanceof ResultOrError.Success<ResolvedPartition> success
-                ? Optional.of(success.value())
-                        .filter(partition -> partition.id().equals(id.partition()))
-                : Optional.empty();
+        return found.toOptional().filter(partition -> partition.id().equals(id.partition()));
     }
 
     /** The state of one execution of {@link PartitionDeliveryWorker#run}. Used by one thread. */

@@ -50,7 +50,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -480,7 +479,7 @@ public final class SubscriptionService {
 
     private Stream<PartitionId> partitionsOf(Subscription subscription) {
         return topics.find(subscription.topic(), List.of()) instanceof ResultOrError.Success<Topic> topic
-                ? IntStream.range(0, topic.value().partitionCount()).mapToObj(topic.value()::partition)
+                ? topic.value().partitions().stream()
                 : Stream.empty();
     }
 

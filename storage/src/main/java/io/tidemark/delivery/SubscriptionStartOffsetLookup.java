@@ -27,9 +27,6 @@ record SubscriptionStartOffsetLookup(ListOffsetsService listOffsets) {
         ResultOrError<Long> answer = listOffsets
                 .findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
                 .get(0);
-        if (answer instanceof ResultOrError.Failure<Long> refused) {
-            throw StoreUnavailableException.withAdvice(refused.details().message());
-        }
-        return ((ResultOrError.Success<Long>) answer).value();
+        return answer.orElseThrow(refusal -> StoreUnavailableException.withAdvice(refusal.message()));
     }
 }

@@ -105,11 +105,6 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
     }
 
     @Override
-    public Optional<RecordSummary> records() {
-        return references.stream().map(BatchReference::records).reduce(RecordSummary::plus);
-    }
-
-    @Override
     public Optional<Long> firstOffsetAbove(long timestampMs) {
         return referencesWithOffsets().stream()
                 .filter(batch -> batch.maxTimestampMs() > timestampMs)

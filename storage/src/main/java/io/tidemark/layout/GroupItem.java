@@ -8,7 +8,6 @@ import io.tidemark.group.GroupConfig;
 import io.tidemark.group.GroupId;
 import io.tidemark.group.QueueEntry;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -93,16 +92,13 @@ public record GroupItem(Group group, long revision) {
     /** @throws UnreadableItemException if the item is damaged, or newer than this release */
     public static GroupItem decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("group " + key.sortKey(), item);
-        if (!(GroupConfig.ofStored(TopicItem.decodeTexts(attributes, CONFIGS))
-                instanceof ResultOrError.Success<GroupConfig> config)) {
-            throw attributes.damaged(CONFIGS.attribute(), "a map of valid configs");
-        }
+        GroupConfig config = GroupConfig.ofStored(TopicItem.decodeTexts(attributes, CONFIGS))
+                .orElseThrow(refusal -> attributes.damaged(CONFIGS.attribute(), "a map of valid configs"));
         try {
             Map<TopicId, QueueEntry> queues = attributes.map(QUEUES).entrySet().stream()
                     .map(entry -> unpack(attributes, TopicId.parse(entry.getKey()), entry.getValue()))
                     .collect(toMap(QueueEntry::topicId, queue -> queue));
-            return new GroupItem(
-                    new Group(new GroupId(key.sortKey()), config.value(), queues), attributes.number(REVISION));
+            return new GroupItem(new Group(new GroupId(key.sortKey()), config, queues), attributes.number(REVISION));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());
         }

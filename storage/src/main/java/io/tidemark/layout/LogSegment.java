@@ -239,13 +239,6 @@ public record LogSegment(
         return blocks.stream().mapToLong(Block::maxTimestampMs).reduce(NO_TIMESTAMP, Math::max);
     }
 
-    @Override
-    public Optional<RecordSummary> records() {
-        return blocks.isEmpty()
-                ? Optional.of(RecordSummary.NONE)
-                : blocks.stream().flatMap(block -> block.records().stream()).reduce(RecordSummary::plus);
-    }
-
     /** Returns the format version of the segment's item. */
     public long layout() {
         if (swapped.isPresent()) {

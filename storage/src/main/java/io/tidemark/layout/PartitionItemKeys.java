@@ -1,6 +1,8 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.util.Optional;
@@ -44,5 +46,12 @@ public final class PartitionItemKeys {
         }
         String digits = Long.toString(number);
         return "0".repeat(SORTABLE_LENGTH - digits.length()) + digits;
+    }
+
+    /** Returns the offset in the key of the first page or segment of a range. Does not decode the item. */
+    public static Optional<Long> firstOffset(ItemStore items, ItemRangeQuery range) {
+        return ItemIterator.first(items, range)
+                .map(found -> found.key().sortKey())
+                .map(sort -> Long.parseLong(sort.substring(sort.indexOf('#') + 1)));
     }
 }

@@ -19,9 +19,6 @@ public sealed interface SegmentOrPage permits LogSegment, BatchReferencePage {
     /** Returns the largest record timestamp, or {@link #NO_TIMESTAMP}. */
     long maxTimestampMs();
 
-    /** Returns the number of records, and the range of their timestamps. Empty for a segment of layout 2. */
-    Optional<RecordSummary> records();
-
     /** Returns when the newest batch was appended, in epoch milliseconds. Merges and compaction preserve this time. */
     long newestObjectMs();
 

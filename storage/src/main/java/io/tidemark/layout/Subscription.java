@@ -1,6 +1,5 @@
 package io.tidemark.layout;
 
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -85,9 +84,7 @@ public record Subscription(
 
         /** Returns empty if the name would be too long. */
         public static Optional<SubscriptionName> nameFor(SubscriptionName owner) {
-            return SubscriptionName.parse(owner + SUFFIX) instanceof ResultOrError.Success<SubscriptionName> name
-                    ? Optional.of(name.value())
-                    : Optional.empty();
+            return SubscriptionName.parse(owner + SUFFIX).toOptional();
         }
 
         public static SubscriptionName ownerOf(SubscriptionName replay) {

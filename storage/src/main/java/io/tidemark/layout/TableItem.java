@@ -2,7 +2,6 @@ package io.tidemark.layout;
 
 import static java.util.stream.Collectors.joining;
 
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -130,9 +129,8 @@ public final class TableItem {
     /** @throws UnreadableItemException if the item is damaged, or newer than this release */
     public static StoredTable decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("table " + key.sortKey(), item);
-        if (!(TableColumns.parse(attributes.text(COLUMNS)) instanceof ResultOrError.Success<TableColumns> columns)) {
-            throw attributes.damaged(COLUMNS, "a declaration of columns");
-        }
+        TableColumns columns = TableColumns.parse(attributes.text(COLUMNS))
+                .orElseThrow(refusal -> attributes.damaged(COLUMNS, "a declaration of columns"));
         try {
             return new StoredTable(
                     new TopicName(attributes.text(TOPIC)),
@@ -142,7 +140,7 @@ public final class TableItem {
                     new TableProgress(
                             attributes.optionalText(METADATA),
                             offsets(attributes.text(NEXT)),
-                            columns.value(),
+                            columns,
                             attributes.number(MISSED),
                             attributes.optionalText(ERROR),
                             columnsOf(attributes, DERIVED),

@@ -2,12 +2,13 @@ package io.tidemark.layout;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.Topic;
@@ -142,12 +143,8 @@ public record TopicItem(Topic topic, long revision) {
             defaults = decodeTexts(attributes, DEFAULTS);
             overrides.entrySet().removeAll(decodeTexts(attributes, INHERITED).entrySet());
         }
-        ResultOrError<TopicConfig> config = TopicConfig.ofStored(overrides, defaults);
-        if (config instanceof ResultOrError.Failure<TopicConfig> refused) {
-            throw attributes.damaged(
-                    CONFIGS.attribute(), "valid: " + refused.details().message());
-        }
-        return ((ResultOrError.Success<TopicConfig>) config).value();
+        return TopicConfig.ofStored(overrides, defaults)
+                .orElseThrow(refusal -> attributes.damaged(CONFIGS.attribute(), "valid: " + refusal.message()));
     }
 
     static Map<String, String> decodeTexts(AttributeReader attributes, AttributePath path) {
@@ -163,5 +160,13 @@ public record TopicItem(Topic topic, long revision) {
 
     private static ItemValue value(TopicId id) {
         return ItemValue.of(id.toString());
+    }
+
+    /** Returns all stored topics in the order of their names, also those that are being deleted. Reads as the caller goes on. */
+    public static Iterable<Topic> topics(ItemStore items, int itemsPerQuery) {
+        return ItemIterator.each(
+                items,
+                range(Optional.empty(), itemsPerQuery),
+                (key, item) -> decode(key, item).topic());
     }
 }

@@ -180,9 +180,7 @@ public final class FetchPrefetcher {
     private Optional<ResolvedPartition> find(FetchRequest request) {
         ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
                 .then(current -> partitions.find(request.partition()));
-        return found instanceof ResultOrError.Success<ResolvedPartition> success
-                ? Optional.of(success.value())
-                : Optional.empty();
+        return found.toOptional();
     }
 
     private synchronized boolean add(FetchRequest request, Prefetch prefetch) {

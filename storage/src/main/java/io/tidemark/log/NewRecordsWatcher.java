@@ -7,7 +7,6 @@ import io.tidemark.partition.PartitionHeadStore.Origin;
 import io.tidemark.partition.PartitionHeadStore.SeenHead;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;
@@ -211,9 +210,8 @@ public final class NewRecordsWatcher {
 
     private Optional<PartitionId> find(TopicPartition partition) {
         return PartitionErrorConverter.guard(partition, () -> partitions.find(partition))
-                        instanceof ResultOrError.Success<ResolvedPartition> found
-                ? Optional.of(found.value().id())
-                : Optional.empty();
+                .toOptional()
+                .map(ResolvedPartition::id);
     }
 
     /**

@@ -4,13 +4,13 @@ import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
-import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
@@ -139,18 +139,11 @@ final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
      */
     private long firstRemainingOffset(PartitionId partition, PartitionHead.Offsets offsets) {
         long end = Math.max(1, offsets.sealed());
-        Optional<Long> page = firstOffset(BatchReferencePage.between(partition, 0, end, 1));
+        Optional<Long> page = PartitionItemKeys.firstOffset(items, BatchReferencePage.between(partition, 0, end, 1));
         Optional<Long> segment = ItemIterator.first(items, LogSegment.between(partition, 0, end, 1))
                 .map(found -> LogSegment.decode(found.key(), found.item()))
                 .map(first -> Math.max(first.fromOffset(), first.firstOffset()));
         return Math.min(page.orElse(offsets.sealed()), segment.orElse(offsets.sealed()));
-    }
-
-    private Optional<Long> firstOffset(ItemRangeQuery range) {
-        return ItemIterator.first(items, range).map(found -> {
-            String sort = found.key().sortKey();
-            return Long.parseLong(sort.substring(sort.indexOf('#') + 1));
-        });
     }
 
     /**

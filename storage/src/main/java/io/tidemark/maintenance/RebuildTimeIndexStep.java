@@ -10,7 +10,6 @@ import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
@@ -52,10 +51,6 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     private final Clock clock;
     private final boolean isRequested;
     private final Set<PartitionId> rebuiltOnRequest = ConcurrentHashMap.newKeySet();
-
-    RebuildTimeIndexStep(ItemStore items, Clock clock) {
-        this(items, clock, false);
-    }
 
     /**
      * Creates the step for one maintenance run.
@@ -151,10 +146,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     private long maxTimestamp(
             ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {
         long max = SegmentOrPage.NO_TIMESTAMP;
-        ItemIterator stored = new ItemIterator(items, range);
-        while (stored.hasNext()) {
-            ItemQueryResult.ItemWithKey entry = stored.next();
-            SegmentOrPage part = decoder.apply(entry.key(), entry.item());
+        for (SegmentOrPage part : ItemIterator.each(items, range, decoder)) {
             if (head.timeIndex().fromOffset() <= part.lastOffset()
                     && part.lastOffset() < head.offsets().low()) {
                 max = Math.max(max, part.maxTimestampMs());
@@ -169,9 +161,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
      */
     private void deleteEntriesBefore(PartitionId partition, long version) {
         for (ItemRangeQuery range : TimeIndexEntry.ofOtherVersions(partition, version, ITEMS_PER_QUERY)) {
-            ItemIterator stored = new ItemIterator(items, range);
-            while (stored.hasNext()) {
-                ItemKey key = stored.next().key();
+            for (ItemKey key : ItemIterator.each(items, range, (found, item) -> found)) {
                 if (TimeIndexEntry.version(key) < version) {
                     items.delete(key, List.of());
                 }

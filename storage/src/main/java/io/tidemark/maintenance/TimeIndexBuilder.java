@@ -7,7 +7,7 @@ import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemIterator;
-import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -60,17 +60,12 @@ final class TimeIndexBuilder {
      * ignores entries for pages that are newer than {@code head}.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
-        ItemIterator highestFirst = new ItemIterator(
-                items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, ENTRIES_PER_QUERY));
-        while (highestFirst.hasNext()) {
-            ItemQueryResult.ItemWithKey found = highestFirst.next();
-            TimeIndexEntry entry = TimeIndexEntry.decode(found.key(), found.item());
-            if (entry.offset() > head.offsets().low()
-                    && entry.offset() < head.offsets().sealed()) {
-                return Optional.of(entry);
-            }
-        }
-        return Optional.empty();
+        ItemRangeQuery highestFirst =
+                TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, ENTRIES_PER_QUERY);
+        return ItemIterator.stream(items, highestFirst, TimeIndexEntry::decode)
+                .filter(entry -> entry.offset() > head.offsets().low()
+                        && entry.offset() < head.offsets().sealed())
+                .findFirst();
     }
 
     /**

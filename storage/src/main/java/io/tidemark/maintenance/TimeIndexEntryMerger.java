@@ -8,7 +8,6 @@ import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayDeque;
@@ -145,10 +144,8 @@ final class TimeIndexEntryMerger {
             return List.of();
         }
         Deque<TimeIndexEntry> found = new ArrayDeque<>();
-        ItemIterator stored = new ItemIterator(items, TimeIndexEntry.atOrBelow(partition, version, toMs, perQuery));
-        while (stored.hasNext()) {
-            ItemQueryResult.ItemWithKey item = stored.next();
-            TimeIndexEntry entry = TimeIndexEntry.decode(item.key(), item.item());
+        for (TimeIndexEntry entry : ItemIterator.each(
+                items, TimeIndexEntry.atOrBelow(partition, version, toMs, perQuery), TimeIndexEntry::decode)) {
             if (entry.offset() < segment.firstOffset()) {
                 break;
             }
@@ -162,11 +159,10 @@ final class TimeIndexEntryMerger {
     /** Searches from the start of the index, because the segment no longer knows the timestamps of its entries. */
     private List<TimeIndexEntry> readEntriesByOffset() {
         List<TimeIndexEntry> found = new ArrayList<>();
-        ItemIterator stored = new ItemIterator(
-                items, TimeIndexEntry.all(partition, head.timeIndex().indexVersion(), ENTRIES_PER_QUERY));
-        while (stored.hasNext()) {
-            ItemQueryResult.ItemWithKey item = stored.next();
-            TimeIndexEntry entry = TimeIndexEntry.decode(item.key(), item.item());
+        for (TimeIndexEntry entry : ItemIterator.each(
+                items,
+                TimeIndexEntry.all(partition, head.timeIndex().indexVersion(), ENTRIES_PER_QUERY),
+                TimeIndexEntry::decode)) {
             if (entry.offset() > segment.lastOffset()) {
                 break;
             }

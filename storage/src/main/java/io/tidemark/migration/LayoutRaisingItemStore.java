@@ -6,15 +6,11 @@ import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SubjectItem;
 import io.tidemark.layout.TableItem;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.Item;
-import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.StoreUnavailableException;
-import java.util.List;
+import io.tidemark.store.WriteCheckingItemStore;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,7 +18,7 @@ import java.util.Set;
  * Raises the {@linkplain StoreLayout layout} of a store before the first write through it. So no code above it asks for the
  * layout, and a process that only reads writes nothing. It refuses to write to layout 1, and to a newer layout. Thread-safe.
  */
-public final class LayoutRaisingItemStore extends ForwardingItemStore {
+public final class LayoutRaisingItemStore extends WriteCheckingItemStore {
     /**
      * The items of schemas and of Iceberg tables are the same in each layout. Their two functions may write nothing else. IAM
      * could allow them the raise only with all of the partition key {@code N}, which also has the addresses of the servers.
@@ -58,24 +54,7 @@ public final class LayoutRaisingItemStore extends ForwardingItemStore {
     }
 
     @Override
-    public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-        raiseFor(key);
-        return super.put(key, item, conditions);
-    }
-
-    @Override
-    public ConditionalWriteResult<Item> delete(ItemKey key, List<ItemCondition> conditions) {
-        raiseFor(key);
-        return super.delete(key, conditions);
-    }
-
-    @Override
-    public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
-        raiseFor(key);
-        return super.update(key, update);
-    }
-
-    private void raiseFor(ItemKey key) {
+    protected void beforeWrite(ItemKey key) {
         if (isRaised || KEYS_OF_ANY_LAYOUT.contains(key.partitionKey())) {
             return;
         }

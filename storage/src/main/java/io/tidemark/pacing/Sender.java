@@ -17,8 +17,4 @@ public record Sender(
         boolean wantsAnswer,
         boolean isOnLane,
         boolean isThrottled,
-        Consumer<EarlyFlushCause> onEarlyFlush) {
-    public Sender(String connectionId, Optional<String> transactionalId, boolean wantsAnswer) {
-        this(connectionId, transactionalId, wantsAnswer, /* isOnLane= */ false, /* isThrottled= */ false, cause -> {});
-    }
-}
+        Consumer<EarlyFlushCause> onEarlyFlush) {}

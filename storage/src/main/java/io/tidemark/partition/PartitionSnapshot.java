@@ -265,11 +265,6 @@ public final class PartitionSnapshot {
         return loader.needsTable(range);
     }
 
-    /** Reads all batches of one {@link BatchByteRange}, and checks their checksums and offsets. */
-    public List<StoredBatch> load(BatchByteRange range) {
-        return loader.load(List.of(range));
-    }
-
     /**
      * Reads the batches of the ranges for a moment, and returns what {@code reader} finds in them. Waits while other
      * threads hold large batches, because a request reads many partitions at once.

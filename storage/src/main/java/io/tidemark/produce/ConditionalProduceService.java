@@ -59,9 +59,7 @@ public final class ConditionalProduceService {
         ResultOrError<ConditionalWriteOutcome> outcome = PartitionErrorConverter.guard(
                 request.topic(),
                 () -> topic(request, condition).map(topic -> produce(request, condition, topic, searched)));
-        return outcome instanceof ResultOrError.Failure<ConditionalWriteOutcome> failed
-                ? allFail(request, failed.details())
-                : ((ResultOrError.Success<ConditionalWriteOutcome>) outcome).value();
+        return outcome.orElseGet(error -> allFail(request, error));
     }
 
     private static Results allFail(ProduceRecordsRequest request, KafkaErrorDetails error) {

@@ -1,7 +1,6 @@
 package io.tidemark.producer;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -86,13 +85,5 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
     /** Returns the batches that stay in this state when a new batch is added, newest first. */
     List<Batch> batchesKeptOnAppend() {
         return batches.subList(0, Math.min(batches.size(), MAX_BATCHES - 1));
-    }
-
-    /** Returns a copy with the batch added. Keeps only the newest {@link #MAX_BATCHES} batches. */
-    public ProducerState withNewest(Batch newest) {
-        List<Batch> all = new ArrayList<>(MAX_BATCHES);
-        all.add(newest);
-        all.addAll(batchesKeptOnAppend());
-        return new ProducerState(epoch, nextSequence, minute, all);
     }
 }

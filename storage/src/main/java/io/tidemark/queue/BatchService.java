@@ -237,12 +237,12 @@ public final class BatchService {
 
     private <T> ResultOrError<T> withCreated(List<QueuePartition> partitions, Function<OpenQueue, T> request) {
         ResultOrError<T> result = with(partitions, request);
-        if (hasError(result, KafkaError.RESOURCE_NOT_FOUND)) {
+        if (result.hasError(KafkaError.RESOURCE_NOT_FOUND)) {
             result = admin.create(partitions.get(0).queue(), Optional.empty(), List.of())
                     .then(created -> with(partitions, request));
         }
         // Kafka's clients do not expect that error in a fetch. They repeat a fetch after this one.
-        return hasError(result, KafkaError.RESOURCE_NOT_FOUND)
+        return result.hasError(KafkaError.RESOURCE_NOT_FOUND)
                 ? ResultOrError.failure(
                         KafkaError.KAFKA_STORAGE_ERROR, "The queue was deleted during this request. Try again.")
                 : result;
@@ -257,16 +257,11 @@ public final class BatchService {
                 queue -> queue.topic().id().equals(first.id().topic())
                         ? ResultOrError.of(request.apply(queue))
                         : deleted(first));
-        return hasError(result, KafkaError.UNKNOWN_TOPIC_OR_PARTITION) ? deleted(first) : result;
+        return result.hasError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION) ? deleted(first) : result;
     }
 
     private static <T> ResultOrError<T> deleted(QueuePartition partition) {
         return ResultOrError.failure(
                 KafkaError.UNKNOWN_TOPIC_ID, "The topic " + partition.queue().topic() + " was deleted.");
-    }
-
-    private static boolean hasError(ResultOrError<?> result, KafkaError error) {
-        return result instanceof ResultOrError.Failure<?> failure
-                && failure.details().error() == error;
     }
 }

@@ -14,7 +14,6 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -31,9 +30,8 @@ record QueueFunctionStore(ItemStore items, RuntimeEnvironment environment) {
 
     /** Returns the items undecoded, so that a damaged one does not hide the others. */
     List<ItemWithKey> list(Optional<TopicId> topic) {
-        List<ItemWithKey> found = new ArrayList<>();
-        new ItemIterator(items, QueueFunctionItem.range(topic, ITEMS_PER_QUERY)).forEachRemaining(found::add);
-        return found;
+        return ItemIterator.stream(items, QueueFunctionItem.range(topic, ITEMS_PER_QUERY), ItemWithKey::new)
+                .toList();
     }
 
     /** Returns the item, even if it is left from a deleted queue of this name. */

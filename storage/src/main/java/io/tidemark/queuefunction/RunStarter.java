@@ -10,8 +10,6 @@ import io.tidemark.queue.QueueHandle;
 import io.tidemark.queue.QueueHandle.Work;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueService;
-import io.tidemark.queue.QueueStatus;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
@@ -102,9 +100,9 @@ record RunStarter(
             return Optional.of(Duration.ZERO);
         }
         QueueAdmin admin = queues.admin();
-        return admin.describe(queue.name()) instanceof ResultOrError.Success<QueueStatus> status
-                ? admin.ages(status.value()).highest()
-                : Optional.empty();
+        return admin.describe(queue.name())
+                .toOptional()
+                .flatMap(status -> admin.ages(status).highest());
     }
 
     private boolean mayStart(QueueFunction function) {
@@ -128,10 +126,8 @@ record RunStarter(
     }
 
     private Optional<QueueHandle> find(QueueFunctionItem item) {
-        if (queues.open(new QueueName(item.topic(), item.group())) instanceof ResultOrError.Success<QueueHandle> found
-                && found.value().queueId() == item.function().queueId()) {
-            return Optional.of(found.value());
-        }
-        return Optional.empty();
+        return queues.open(new QueueName(item.topic(), item.group()))
+                .toOptional()
+                .filter(queue -> queue.queueId() == item.function().queueId());
     }
 }

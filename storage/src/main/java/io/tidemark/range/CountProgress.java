@@ -3,7 +3,6 @@ package io.tidemark.range;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.layout.Varints;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -72,11 +71,9 @@ record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int next
             buffer.reset();
         }
         TimeRange times = TimeRange.between(Varints.getUnsigned(buffer), Varints.getUnsigned(buffer));
-        if (!(bucketing.divide(times.fromMs().orElseThrow(), times.toMs().orElseThrow())
-                instanceof ResultOrError.Success<BucketCounts> buckets)) {
-            throw new IllegalArgumentException("too many buckets");
-        }
-        BucketCounts counted = buckets.value();
+        BucketCounts counted = bucketing
+                .divide(times.fromMs().orElseThrow(), times.toMs().orElseThrow())
+                .orElseThrow(refusal -> new IllegalArgumentException("too many buckets"));
         for (Histogram.Bucket bucket : counted.buckets()) {
             counted.add(bucket.fromMs(), Varints.getUnsigned(buffer));
             counted.addPossible(bucket.fromMs(), bucket.fromMs(), Varints.getUnsigned(buffer));

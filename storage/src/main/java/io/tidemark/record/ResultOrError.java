@@ -1,5 +1,6 @@
 package io.tidemark.record;
 
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -37,5 +38,27 @@ public sealed interface ResultOrError<T> {
     /** If this is a value, converts the value with {@code next}. If this is an error, returns the error. */
     default <R> ResultOrError<R> map(Function<T, R> next) {
         return then(value -> ResultOrError.of(next.apply(value)));
+    }
+
+    /** Returns the value, or what {@code other} makes of the error. */
+    default T orElseGet(Function<KafkaErrorDetails, T> other) {
+        return this instanceof Success<T> success ? success.value() : other.apply(((Failure<T>) this).details());
+    }
+
+    /** Returns the value, or throws what {@code exception} makes of the error. */
+    default T orElseThrow(Function<KafkaErrorDetails, RuntimeException> exception) {
+        if (this instanceof Failure<T> failure) {
+            throw exception.apply(failure.details());
+        }
+        return ((Success<T>) this).value();
+    }
+
+    /** Returns the value; empty after any error. */
+    default Optional<T> toOptional() {
+        return this instanceof Success<T> success ? Optional.of(success.value()) : Optional.empty();
+    }
+
+    default boolean hasError(KafkaError error) {
+        return this instanceof Failure<T> failure && failure.details().error() == error;
     }
 }

@@ -21,12 +21,9 @@ import io.tidemark.subject.Subject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * The schemas and subjects in an item store. Every write is conditional, and no item is ever deleted. Thread-safe.
@@ -127,9 +124,8 @@ public final class RegistryStore {
 
     /** Returns all subjects that are in use, in the order of their names. Reads them as the stream is consumed. */
     public Stream<Subject> subjects() {
-        ItemIterator entries = new ItemIterator(items, SubjectItem.range(SUBJECTS_PER_QUERY));
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false)
-                .map(entry -> SubjectItem.decode(entry.key(), entry.item()).subject())
+        return ItemIterator.stream(items, SubjectItem.range(SUBJECTS_PER_QUERY), SubjectItem::decode)
+                .map(SubjectItem::subject)
                 .filter(subject -> !subject.isUnused());
     }
 

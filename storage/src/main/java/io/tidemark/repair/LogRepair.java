@@ -13,8 +13,6 @@ import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.record.UnreadableDataException;
-import io.tidemark.store.ItemIterator;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RetryingItemStore;
@@ -31,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
  * Makes partitions readable again whose objects are missing or damaged. A restored table is a prefix of the table that it came
@@ -92,18 +89,16 @@ public final class LogRepair {
         List<String> problems = Collections.synchronizedList(new ArrayList<>());
         Set<TopicName> names = new HashSet<>();
         int partitions = 0;
-        ItemIterator topics = new ItemIterator(stores.items(), TopicItem.range(Optional.empty(), TOPICS_PER_QUERY));
-        while (topics.hasNext()) {
-            ItemQueryResult.ItemWithKey entry = topics.next();
-            Topic topic = TopicItem.decode(entry.key(), entry.item()).topic();
+        for (Topic topic : TopicItem.topics(stores.items(), TOPICS_PER_QUERY)) {
             if (!topic.deleting()) {
                 progress.accept(topic.name());
                 names.add(topic.name());
                 partitions += topic.partitionCount();
-                List<PartitionId> ids = IntStream.range(0, topic.partitionCount())
-                        .mapToObj(topic::partition)
-                        .toList();
-                ParallelTaskRunner.map(stores.executor(), PARTITIONS_AT_ONCE, ids, id -> tryToPlan(topic, id, problems))
+                ParallelTaskRunner.map(
+                                stores.executor(),
+                                PARTITIONS_AT_ONCE,
+                                topic.partitions(),
+                                id -> tryToPlan(topic, id, problems))
                         .forEach(plan -> plan.filter(found -> !found.isSound()).ifPresent(plans::add));
             }
         }

@@ -10,7 +10,6 @@ import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.store.ItemIterator;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import java.util.HashMap;
@@ -107,11 +106,10 @@ final class MarkerPlanner {
 
     /** Returns the producer's first abort after this batch, if that transaction may have begun at or below {@code next}. */
     private Optional<Abort> findAbort(LastBatch last, long next) {
-        ItemIterator stored =
-                new ItemIterator(items, AbortedTransaction.from(partition, last.offset(), ITEMS_PER_QUERY));
-        while (stored.hasNext()) {
-            ItemQueryResult.ItemWithKey entry = stored.next();
-            AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
+        for (AbortedTransaction aborted : ItemIterator.each(
+                items,
+                AbortedTransaction.from(partition, last.offset(), ITEMS_PER_QUERY),
+                AbortedTransaction::decode)) {
             if (aborted.producerId() == last.producerId()) {
                 return Optional.of(new Abort(aborted.firstOffset(), aborted.markerOffset()));
             }

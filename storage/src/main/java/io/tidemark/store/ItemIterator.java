@@ -4,6 +4,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Iterates over all stored items in a range of keys. Sends the next query to the store only when the caller needs more
@@ -29,6 +34,18 @@ public final class ItemIterator implements Iterator<ItemQueryResult.ItemWithKey>
     public static Optional<ItemQueryResult.ItemWithKey> first(ItemStore items, ItemRangeQuery range) {
         ItemIterator found = new ItemIterator(items, range);
         return found.hasNext() ? Optional.of(found.next()) : Optional.empty();
+    }
+
+    /** Returns the decoded items of the range. Queries and decodes only as far as the stream is consumed. */
+    public static <T> Stream<T> stream(ItemStore items, ItemRangeQuery range, BiFunction<ItemKey, Item, T> decoder) {
+        return StreamSupport.stream(
+                        Spliterators.spliteratorUnknownSize(new ItemIterator(items, range), Spliterator.ORDERED), false)
+                .map(entry -> decoder.apply(entry.key(), entry.item()));
+    }
+
+    /** Works like {@link #stream}, for a loop. */
+    public static <T> Iterable<T> each(ItemStore items, ItemRangeQuery range, BiFunction<ItemKey, Item, T> decoder) {
+        return () -> stream(items, range, decoder).iterator();
     }
 
     @Override

@@ -74,10 +74,6 @@ public record Subject(String name, RegistrySettings settings, List<SubjectVersio
         return versions.stream().filter(version -> version.number() == number).findFirst();
     }
 
-    public Optional<SubjectVersion> liveVersion(int number) {
-        return version(number).filter(version -> !version.deleted());
-    }
-
     /** Returns the newest live version that has this schema. */
     public Optional<SubjectVersion> liveVersionOf(UUID fingerprint) {
         return versions.stream()

@@ -28,7 +28,6 @@ import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -75,10 +74,8 @@ public final class SubscriptionStore {
 
     /** Returns the subscriptions of a topic, sorted by name. If no topic is given, returns all subscriptions. */
     public List<Subscription> list(Optional<TopicId> topic) {
-        List<Subscription> found = new ArrayList<>();
-        new ItemIterator(items, Subscription.range(topic, ITEMS_PER_QUERY))
-                .forEachRemaining(entry -> found.add(Subscription.decode(entry.key(), entry.item())));
-        return found;
+        return ItemIterator.stream(items, Subscription.range(topic, ITEMS_PER_QUERY), Subscription::decode)
+                .toList();
     }
 
     /** Runs an action for each subscription. Passes over one that is unreadable or fails, and then returns false. */

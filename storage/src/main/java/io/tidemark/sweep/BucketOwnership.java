@@ -15,7 +15,6 @@ import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -204,9 +202,7 @@ public final class BucketOwnership {
     private boolean refersToAnObject() {
         return anyItem(TopicItem.range(Optional.empty(), ITEMS_PER_QUERY), (key, item) -> {
             Topic topic = TopicItem.decode(key, item).topic();
-            return IntStream.range(0, topic.partitionCount())
-                    .mapToObj(topic::partition)
-                    .anyMatch(this::refersToAnObject);
+            return topic.partitions().stream().anyMatch(this::refersToAnObject);
         });
     }
 
@@ -226,14 +222,7 @@ public final class BucketOwnership {
     }
 
     private boolean anyItem(ItemRangeQuery range, BiPredicate<ItemKey, Item> matches) {
-        ItemIterator stored = new ItemIterator(items, range);
-        while (stored.hasNext()) {
-            ItemQueryResult.ItemWithKey entry = stored.next();
-            if (matches.test(entry.key(), entry.item())) {
-                return true;
-            }
-        }
-        return false;
+        return ItemIterator.stream(items, range, matches::test).anyMatch(isMatch -> isMatch);
     }
 
     private boolean hasOneOf(List<BatchReference> references) {

@@ -7,7 +7,6 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SegmentFinder;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
-import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
@@ -65,12 +64,11 @@ final class LiveRecordCheck {
     private synchronized Set<TopicId> uncompactedTopics() {
         if (uncompacted.isEmpty()) {
             Set<TopicId> found = new HashSet<>();
-            new ItemIterator(items, TopicItem.range(Optional.empty(), TOPICS_PER_QUERY)).forEachRemaining(stored -> {
-                Topic topic = TopicItem.decode(stored.key(), stored.item()).topic();
+            for (Topic topic : TopicItem.topics(items, TOPICS_PER_QUERY)) {
                 if (!topic.deleting() && !topic.config().isCompacted()) {
                     found.add(topic.id());
                 }
-            });
+            }
             uncompacted = Optional.of(found);
         }
         return uncompacted.get();

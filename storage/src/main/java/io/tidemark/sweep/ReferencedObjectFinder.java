@@ -15,7 +15,6 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemIterator;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -30,7 +29,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,10 +88,7 @@ final class ReferencedObjectFinder {
             Consumer<CheckedPartition> onChecked,
             BooleanSupplier isOver) {
         List<UncheckedPartition> group = new ArrayList<>();
-        ItemIterator topics = new ItemIterator(items, TopicItem.range(Optional.empty(), TOPICS_PER_QUERY));
-        while (topics.hasNext()) {
-            ItemQueryResult.ItemWithKey stored = topics.next();
-            Topic topic = TopicItem.decode(stored.key(), stored.item()).topic();
+        for (Topic topic : TopicItem.topics(items, TOPICS_PER_QUERY)) {
             AtomicBoolean isTopicChecked = new AtomicBoolean();
             for (int i = 0; i < topic.partitionCount(); i++) {
                 group.add(new UncheckedPartition(topic, topic.partition(i), isTopicChecked));
@@ -164,11 +159,10 @@ final class ReferencedObjectFinder {
     private boolean addObjectsOfPages(
             PartitionId partition, PartitionHead.Offsets offsets, ReferencedObjectIds referenced) {
         boolean hasObsolete = false;
-        ItemIterator pages =
-                new ItemIterator(items, BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY));
-        while (pages.hasNext()) {
-            ItemQueryResult.ItemWithKey stored = pages.next();
-            BatchReferencePage page = BatchReferencePage.decode(stored.key(), stored.item());
+        for (BatchReferencePage page : ItemIterator.each(
+                items,
+                BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY),
+                BatchReferencePage::decode)) {
             addObjectsOfBatches(page.references(), referenced);
             hasObsolete |= page.lastOffset() < Math.max(offsets.low(), offsets.merged());
         }
@@ -231,8 +225,8 @@ final class ReferencedObjectFinder {
         if (!exists(topic)) {
             return;
         }
-        boolean hasItems = IntStream.range(0, topic.partitionCount())
-                .mapToObj(i -> PartitionItemKeys.everything(topic.partition(i), 1))
+        boolean hasItems = topic.partitions().stream()
+                .map(partition -> PartitionItemKeys.everything(partition, 1))
                 .anyMatch(range -> ItemIterator.first(items, range).isPresent());
         if (hasItems) {
             throw new IllegalStateException("topic " + topic.name() + " has no head item for partition " + headless

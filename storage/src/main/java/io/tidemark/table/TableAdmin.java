@@ -141,9 +141,7 @@ public final class TableAdmin {
     }
 
     private Optional<Topic> topic(TopicName name) {
-        return topics.describe(name) instanceof ResultOrError.Success<Topic> found
-                ? Optional.of(found.value())
-                : Optional.empty();
+        return topics.describe(name).toOptional();
     }
 
     private Optional<TableStatus> status(TopicName name, Optional<Topic> topic, Optional<StoredTable> stored) {

@@ -129,9 +129,7 @@ public interface ConfigType {
     record Columns() implements ConfigType {
         @Override
         public Optional<String> normalized(String given) {
-            return TableColumns.parse(given) instanceof ResultOrError.Success<TableColumns> parsed
-                    ? Optional.of(parsed.value().toString())
-                    : Optional.empty();
+            return TableColumns.parse(given).toOptional().map(TableColumns::toString);
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.tidemark.topic;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A topic with its configs.
@@ -77,5 +79,17 @@ public record Topic(
             throw new IllegalArgumentException("topic " + name + " has no partition " + partition);
         }
         return new PartitionId(id, partition);
+    }
+
+    /** Returns the ids of all partitions, in their order. */
+    public List<PartitionId> partitions() {
+        return IntStream.range(0, partitionCount).mapToObj(this::partition).toList();
+    }
+
+    /** Returns all partitions as a request names them, in their order. */
+    public List<TopicPartition> namedPartitions() {
+        return IntStream.range(0, partitionCount)
+                .mapToObj(number -> new TopicPartition(name, number))
+                .toList();
     }
 }

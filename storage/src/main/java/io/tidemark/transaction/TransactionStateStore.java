@@ -93,8 +93,7 @@ final class TransactionStateStore {
 
     void forEach(Consumer<TransactionItem> action) {
         for (ItemRangeQuery range : TransactionItem.ranges(ITEMS_PER_QUERY)) {
-            new ItemIterator(items, range)
-                    .forEachRemaining(entry -> action.accept(TransactionItem.decode(entry.key(), entry.item())));
+            ItemIterator.stream(items, range, TransactionItem::decode).forEach(action);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the stored bytes of everything that layout 3 adds. */
@@ -83,7 +84,10 @@ final class Layout3Test {
         assertThat(new StoredItemExample(LogSegment.key(PARTITION, 40), segment.encode()))
                 .isEqualTo(golden);
         assertThat(LogSegment.decode(golden.key(), golden.item())).isEqualTo(segment);
-        assertThat(segment.records()).contains(new RecordSummary(696, -1, 1_700_000_005_000L));
+        assertThat(segment.blocks().stream()
+                        .flatMap(block -> block.records().stream())
+                        .reduce(RecordSummary::plus))
+                .contains(new RecordSummary(696, -1, 1_700_000_005_000L));
         assertThatThrownBy(() -> LogSegment.decode(golden.key(), golden.with("v", ItemValue.of(6))))
                 .hasMessageContaining("has layout version 6; this release reads version 5");
     }
@@ -117,12 +121,12 @@ final class Layout3Test {
                 1_800_000_000_000L);
         StoredItemExample oldSegment = StoredItemExample.read("segment.txt");
 
-        assertThat(new BatchReferencePage(0, List.of(marker, ONE, MANY)).records())
+        assertThat(Stream.of(marker, ONE, MANY).map(BatchReference::records).reduce(RecordSummary::plus))
                 .contains(new RecordSummary(1_001, 1_700_000_000_100L, 1_700_000_005_456L));
-        assertThat(new BatchReferencePage(0, List.of(OLD, MANY)).records())
-                .contains(new RecordSummary(1_001, -1, 1_700_000_005_456L));
-        assertThat(LogSegment.decode(oldSegment.key(), oldSegment.item()).records())
-                .isEmpty();
+        assertThat(OLD.records().plus(MANY.records())).isEqualTo(new RecordSummary(1_001, -1, 1_700_000_005_456L));
+        assertThat(LogSegment.decode(oldSegment.key(), oldSegment.item()).blocks())
+                .isNotEmpty()
+                .allMatch(block -> block.records().isEmpty());
     }
 
     @Test

@@ -209,7 +209,7 @@ final class RunReadingTest {
         assertThat(log.head(log.id).tail()).isEmpty();
         assertThat(log.head(log.id).layout()).isEqualTo(3);
         assertThat(log.segments())
-                .extracting(LogSegment::records)
+                .extracting(RunReadingTest::recordsOf)
                 .containsExactly(Optional.empty(), Optional.of(new RecordSummary(3, -1, 8)));
     }
 
@@ -221,7 +221,13 @@ final class RunReadingTest {
         compacted.mergeAll();
 
         assertThat(compacted.head(compacted.id).offsets().cleaned()).isEqualTo(6);
-        assertThat(compacted.segments().get(0).records()).contains(new RecordSummary(2, 40, 50));
+        assertThat(recordsOf(compacted.segments().get(0))).contains(new RecordSummary(2, 40, 50));
         compacted.assertAudited("compacted");
+    }
+
+    private static Optional<RecordSummary> recordsOf(LogSegment segment) {
+        return segment.blocks().stream()
+                .flatMap(block -> block.records().stream())
+                .reduce(RecordSummary::plus);
     }
 }

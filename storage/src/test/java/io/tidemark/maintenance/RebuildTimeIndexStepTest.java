@@ -62,7 +62,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     private static RebuildTimeIndexStep rebuild(LogWithStoreCallCounter log) {
-        return new RebuildTimeIndexStep(log.items(), clock(log.env::now));
+        return new RebuildTimeIndexStep(log.items(), clock(log.env::now), false);
     }
 
     /** Runs a time index rebuild that times out after reading the given number of pages. */
@@ -74,7 +74,7 @@ final class RebuildTimeIndexStepTest {
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
-        return new RebuildTimeIndexStep(log.items(), clock).run(job);
+        return new RebuildTimeIndexStep(log.items(), clock, false).run(job);
     }
 
     private static List<TimeIndexEntry> expected(int from, int parts, long fromOffset) {

@@ -447,7 +447,7 @@ final class IntervalWriterTest {
 
     @Test
     void requestWithoutAcknowledgementIsNeverPrompt() throws InterruptedException {
-        Sender sender = new Sender("a", Optional.empty(), /* wantsAnswer= */ false);
+        Sender sender = new Sender("a", Optional.empty(), /* wantsAnswer= */ false, false, false, cause -> {});
         server.run(() -> IntStream.range(0, 8)
                 .forEach(i -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
 
@@ -603,9 +603,10 @@ final class IntervalWriterTest {
 
     @Test
     void requestThatCannotBeBuiltDoesNotBlockItsConnection() throws InterruptedException {
-        var failed = server.writer.produce(new Sender("a", Optional.empty(), true), 0, () -> {
-            throw new IllegalStateException("the topic cannot be read");
-        });
+        var failed =
+                server.writer.produce(new Sender("a", Optional.empty(), true, false, false, cause -> {}), 0, () -> {
+                    throw new IllegalStateException("the topic cannot be read");
+                });
 
         server.run(() -> value(server.await(server.send("a", 0, plain("v", 1)))));
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
@@ -66,8 +67,11 @@ final class KafkaSequenceRulesTest {
                     .isEqualTo(judged(kafka, next, high));
             if (verdict instanceof Verdict.Next appended) {
                 ours = Optional.of(new ProducerState(
-                                next.idAndSequence().producerEpoch(), appended.nextSequence(), 1, appended.kept())
-                        .withNewest(new Batch(next.count(), high)));
+                        next.idAndSequence().producerEpoch(),
+                        appended.nextSequence(),
+                        1,
+                        Stream.concat(Stream.of(new Batch(next.count(), high)), appended.kept().stream())
+                                .toList()));
                 sent.add(next);
                 high += next.count();
             }

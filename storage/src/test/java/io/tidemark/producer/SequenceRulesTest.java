@@ -8,6 +8,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class SequenceRulesTest {
@@ -54,8 +55,12 @@ final class SequenceRulesTest {
     @Test
     void duplicateOlderThanTheLastFiveBatchesIsRejectedAsOutOfOrder() {
         Verdict sixth = decide(FIVE, 4, 22, 1);
-        ProducerState after =
-                new ProducerState((short) 4, 23, 1, ((Verdict.Next) sixth).kept()).withNewest(new Batch(1, 1_000));
+        ProducerState after = new ProducerState(
+                (short) 4,
+                23,
+                1,
+                Stream.concat(Stream.of(new Batch(1, 1_000)), ((Verdict.Next) sixth).kept().stream())
+                        .toList());
 
         assertThat(decide(after, 4, 13, 2)).isEqualTo(new Verdict.AlreadyAppended(600));
         assertRefused(decide(after, 4, 10, 3), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);

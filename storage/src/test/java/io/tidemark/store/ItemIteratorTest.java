@@ -42,6 +42,23 @@ class ItemIteratorTest {
     }
 
     @Test
+    void loopThatEndsEarlyNeitherQueriesNorDecodesTheRest() {
+        put("a", "b", "c", "d", "e");
+        List<String> decoded = new ArrayList<>();
+        Iterable<String> sorts = ItemIterator.each(items, ItemRangeQuery.ascending("p", "a", "e", 2), (key, item) -> {
+            decoded.add(key.sortKey());
+            return key.sortKey();
+        });
+        for (String sort : sorts) {
+            if (sort.equals("c")) {
+                break;
+            }
+        }
+        assertThat(decoded).containsExactly("a", "b", "c");
+        assertThat(queries).hasSize(2);
+    }
+
+    @Test
     void eachCallOfNextPageRunsOneQuery() {
         put("a", "b", "c");
         ItemIterator iterator = new ItemIterator(items, ItemRangeQuery.ascending("p", "a", "c", 2));

@@ -11,7 +11,6 @@ import io.tidemark.schemas.format.ReferencedSchema;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.subject.RegistrySettings;
 import io.tidemark.subject.SchemaType;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +18,10 @@ import java.util.Map;
 /** A JSON Schema of any draft. Each {@code $ref} in it leads into the schema itself or into one of its references. */
 public final class JsonSchemaDocument implements ParsedSchema {
     private final JsonNode root;
-    private final Map<String, JsonNode> references;
     private final RefResolver.Result resolved;
 
     private JsonSchemaDocument(JsonNode root, Map<String, JsonNode> references) {
         this.root = root;
-        this.references = Collections.unmodifiableMap(references);
         this.resolved = RefResolver.resolve(root, references);
     }
 
@@ -40,11 +37,6 @@ public final class JsonSchemaDocument implements ParsedSchema {
     /** Returns the schema. Do not change it. */
     public JsonNode root() {
         return root;
-    }
-
-    /** Returns the documents that the schema refers to, directly or not, by the names of the references. */
-    public Map<String, JsonNode> references() {
-        return references;
     }
 
     /** Returns the schema that the {@code $ref} of a part of these documents means. */

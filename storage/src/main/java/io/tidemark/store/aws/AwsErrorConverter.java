@@ -8,8 +8,10 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -142,14 +144,8 @@ final class AwsErrorConverter {
     }
 
     private static boolean neverConnected(Throwable failure) {
-        Optional<Throwable> cause = Optional.of(failure);
-        while (cause.isPresent()) {
-            if (isConnectFailure(cause.get())) {
-                return true;
-            }
-            cause = Optional.ofNullable(cause.get().getCause());
-        }
-        return false;
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(AwsErrorConverter::isConnectFailure);
     }
 
     private static boolean isConnectFailure(Throwable cause) {

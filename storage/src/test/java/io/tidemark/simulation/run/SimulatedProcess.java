@@ -91,7 +91,7 @@ public final class SimulatedProcess {
             var answers = requests.stream()
                     .map(request -> running.writer()
                             .produce(
-                                    new Sender(client, request.transactionalId(), true),
+                                    new Sender(client, request.transactionalId(), true, false, false, cause -> {}),
                                     /* sizeBytes= */ 0,
                                     () -> request))
                     .toList();
