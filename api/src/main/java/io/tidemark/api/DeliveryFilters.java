@@ -2,7 +2,6 @@ package io.tidemark.api;
 
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.search.EventFilter;
@@ -26,8 +25,8 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
     @Override
     public ResultOrError<RecordFilter> compile(String conditions) {
         try {
-            QueryParameters fields = QueryParameters.ofFields(
-                    JsonFieldReader.of("The body", StrictJsonMapper.read(conditions), RouteTable.RANGE_PARAMETERS)
+            QueryParameters fields =
+                    QueryParameters.ofFields(JsonFieldReader.ofBody(conditions, RouteTable.RANGE_PARAMETERS)
                             .texts("", "filters"));
             return ResultOrError.of(RangeFilters.of(PatternFilter.withoutWhere(fields), schemas, Optional.empty())
                     .<RecordFilter>map(read -> delivered -> test(read, delivered.record()))

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -122,11 +121,7 @@ public record HandlerDependencies(
 
     /** Returns where each partition of a topic begins and ends. */
     List<PartitionOffsetsAndSize> offsetsOf(Topic topic) {
-        return tidemark
-                .status(IntStream.range(0, topic.partitionCount())
-                        .mapToObj(partition -> new TopicPartition(topic.name(), partition))
-                        .toList())
-                .stream()
+        return tidemark.status(topic.namedPartitions()).stream()
                 .map(HttpErrorConverter::valueOf)
                 .toList();
     }

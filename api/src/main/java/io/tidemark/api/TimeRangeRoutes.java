@@ -106,8 +106,7 @@ final class TimeRangeRoutes {
     }
 
     private static QueryParameters parametersInBody(ApiRequest request) {
-        JsonFieldReader body =
-                JsonFieldReader.of("The body", StrictJsonMapper.read(request.text()), RouteTable.RANGE_PARAMETERS);
+        JsonFieldReader body = JsonFieldReader.ofBody(request.text(), RouteTable.RANGE_PARAMETERS);
         return QueryParameters.ofFields(body.texts("partition", "filters", "stats"));
     }
 

@@ -13,13 +13,11 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
-import io.tidemark.topic.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * Refuses a change of a topic that can delete data or move keys, unless the request has agreed to it. The commands and
@@ -108,10 +106,9 @@ record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
     }
 
     private boolean anyPartition(Predicate<PartitionOffsetsAndSize> test) {
-        List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
-                .mapToObj(partition -> new TopicPartition(topic.name(), partition))
-                .toList();
-        return log.status(partitions).stream().map(HttpErrorConverter::valueOf).anyMatch(test);
+        return log.status(topic.namedPartitions()).stream()
+                .map(HttpErrorConverter::valueOf)
+                .anyMatch(test);
     }
 
     private void require(List<Need> needs) {

@@ -160,9 +160,7 @@ final class TopicRoutes {
 
     private ApiReply listPartitions(ApiRequest request) {
         Topic topic = service.topic(request);
-        List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
-                .mapToObj(partition -> new TopicPartition(topic.name(), partition))
-                .toList();
+        List<TopicPartition> partitions = topic.namedPartitions();
         List<PartitionOffsetsAndSize> statuses = status(partitions);
         List<Integer> erased = IntStream.range(0, statuses.size())
                 .filter(partition -> statuses.get(partition).hasErasures())

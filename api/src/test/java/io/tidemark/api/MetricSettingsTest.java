@@ -22,8 +22,8 @@ class MetricSettingsTest {
     @Test
     void metricsContainTheNameOfTheLambdaFunction() {
         assertThat(metrics(Map.of("AWS_LAMBDA_FUNCTION_NAME", "prod-fetch")))
-                .contains(new MetricLogLine("Tidemark", "prod-fetch", Map.of()));
-        assertThat(metrics(Map.of())).contains(new MetricLogLine("Tidemark", "local", Map.of()));
+                .contains(new MetricLogLine("Tidemark", "prod-fetch", Map.of(), false));
+        assertThat(metrics(Map.of())).contains(new MetricLogLine("Tidemark", "local", Map.of(), false));
     }
 
     @Test

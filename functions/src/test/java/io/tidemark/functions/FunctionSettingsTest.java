@@ -103,7 +103,10 @@ class FunctionSettingsTest {
                         Duration.ofSeconds(3),
                         Duration.ofSeconds(30),
                         Optional.of(new MetricLogLine(
-                                "Logs/Tidemark", "prod-fetch", Map.of("Stage", "prod", "Team", "data platform"))),
+                                "Logs/Tidemark",
+                                "prod-fetch",
+                                Map.of("Stage", "prod", "Team", "data platform"),
+                                false)),
                         new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 16, false)
                                 .withCapacity(80, 40),
                         new DeliverySettings(List.of("arn:a", "arn:b"), 7, "prod-deliver:live", "prod_1"),

@@ -184,7 +184,7 @@ class IdleInvocationCostTest {
                 clock,
                 new JsonLogFormatter(),
                 meter,
-                Optional.of(new MetricLogLine("Tidemark", "test", Map.of())),
+                Optional.of(new MetricLogLine("Tidemark", "test", Map.of(), false)),
                 metricLines::add);
         InvocationRunner invocations = new InvocationRunner(clock, Duration.ofSeconds(6), observer);
         return new HandlerDependencies(tidemark, "test", clock, invocations, Duration.ofSeconds(15));

@@ -33,7 +33,7 @@ class QueueLagMetricTest {
             env.clock(),
             new JsonLogFormatter(),
             new StoreUsageCounter(),
-            Optional.of(new MetricLogLine("Shop", "tidemark-admin", Map.of())),
+            Optional.of(new MetricLogLine("Shop", "tidemark-admin", Map.of(), false)),
             lines::add);
     private final HandlerDependencies service = new HandlerDependencies(
             env.process(),

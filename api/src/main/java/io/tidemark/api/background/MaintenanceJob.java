@@ -11,7 +11,6 @@ import io.tidemark.maintenance.MaintenanceReport.Incident;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.sweep.OrphanSweepResult;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -154,11 +153,7 @@ public final class MaintenanceJob implements Job {
     private static Set<TopicName> topics(Map<String, Object> event) {
         Set<TopicName> topics = new LinkedHashSet<>();
         for (String text : texts(event, "topics")) {
-            ResultOrError<TopicName> name = TopicName.parse(text);
-            if (name instanceof ResultOrError.Failure<TopicName> refused) {
-                throw new IllegalArgumentException(refused.details().message());
-            }
-            topics.add(((ResultOrError.Success<TopicName>) name).value());
+            topics.add(TopicName.parse(text).orElseThrow(refusal -> new IllegalArgumentException(refusal.message())));
         }
         return topics;
     }

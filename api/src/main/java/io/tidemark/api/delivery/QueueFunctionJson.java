@@ -2,7 +2,6 @@ package io.tidemark.api.delivery;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.group.QueueFunction;
 import io.tidemark.group.QueueFunction.Failure;
@@ -31,10 +30,8 @@ public final class QueueFunctionJson {
     private QueueFunctionJson() {}
 
     public static Settings readPut(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body",
-                StrictJsonMapper.read(text),
-                List.of("function", "concurrency", "batch_size", "decode", SubscriptionJson.START_PAUSED));
+        JsonFieldReader body = JsonFieldReader.ofBody(
+                text, List.of("function", "concurrency", "batch_size", "decode", SubscriptionJson.START_PAUSED));
         body.flag(SubscriptionJson.START_PAUSED);
         return new Settings(
                 SubscriptionJson.function(body),

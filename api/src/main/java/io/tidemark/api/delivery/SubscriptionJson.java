@@ -49,9 +49,8 @@ public final class SubscriptionJson {
     }
 
     static SubscriptionRequest readPut(TopicName topic, String name, String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body",
-                StrictJsonMapper.read(text),
+        JsonFieldReader body = JsonFieldReader.ofBody(
+                text,
                 List.of(
                         "function",
                         "start",

@@ -63,8 +63,8 @@ final class ApiRequestReader {
                 .filter(type -> type != MediaType.EVENTS)
                 .toList();
         return AcceptHeader.choose(accept, offers)
-                .orElseThrow(() -> new HttpErrorException(
-                        new HttpError(40600, "The answer can only be " + names(offers, " or ") + ".")));
+                .orElseThrow(() ->
+                        new HttpErrorException(new HttpError(40600, "The answer can only be " + names(offers) + ".")));
     }
 
     private static Bytes body(Supplier<Bytes> content, Route route, Map<String, String> headers) {
@@ -92,8 +92,8 @@ final class ApiRequestReader {
         if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
             throw new HttpErrorException(new HttpError(
                     41500,
-                    "The content type is \"" + ErrorTextShortener.text(type) + "\": send "
-                            + names(route.consumes(), " or ") + "."));
+                    "The content type is \"" + ErrorTextShortener.text(type) + "\": send " + names(route.consumes())
+                            + "."));
         }
         return essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
     }
@@ -113,7 +113,7 @@ final class ApiRequestReader {
         return body;
     }
 
-    private static String names(List<MediaType> types, String separator) {
-        return types.stream().map(MediaType::value).collect(Collectors.joining(separator));
+    private static String names(List<MediaType> types) {
+        return types.stream().map(MediaType::value).collect(Collectors.joining(" or "));
     }
 }

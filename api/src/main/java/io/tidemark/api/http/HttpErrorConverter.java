@@ -32,10 +32,7 @@ public final class HttpErrorConverter {
      * @throws HttpErrorException with the HTTP error for Kafka's error, if the request failed
      */
     public static <T> T valueOf(ResultOrError<T> answer) {
-        if (answer instanceof ResultOrError.Success<T> success) {
-            return success.value();
-        }
-        throw new HttpErrorException(problem(((ResultOrError.Failure<T>) answer).details()));
+        return answer.orElseThrow(refusal -> new HttpErrorException(problem(refusal)));
     }
 
     /**

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.record.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -87,6 +88,15 @@ public final class StrictJsonMapper {
     @FunctionalInterface
     public interface ValueWriter {
         void write(JsonGenerator json) throws IOException;
+    }
+
+    /** Works like {@link #write} for an object with these fields. */
+    public static Bytes writeObject(ValueWriter fields) {
+        return Bytes.wrap(write(json -> {
+            json.writeStartObject();
+            fields.write(json);
+            json.writeEndObject();
+        }));
     }
 
     /** Returns a JSON value as text in UTF-8, without building a tree. */

@@ -51,11 +51,6 @@ public record MetricLogLine(
         dimensions = Map.copyOf(dimensions);
     }
 
-    /** Creates a format that gives each call a line. */
-    public MetricLogLine(String namespace, String functionName, Map<String, String> dimensions) {
-        this(namespace, functionName, dimensions, /* isEssentialOnly= */ false);
-    }
-
     /**
      * Returns whether the JSON log line with the metrics already uses this field name. A custom CloudWatch dimension
      * becomes a field of the same line, so it needs another name.

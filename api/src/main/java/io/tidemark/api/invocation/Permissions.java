@@ -6,39 +6,9 @@ import org.apache.kafka.common.resource.ResourceType;
 /** What one caller may do, in the terms of Kafka's ACLs. Checks read only memory. */
 public interface Permissions {
     /** The permissions of everybody where there are no logins. */
-    Permissions ALL = new Permissions() {
-        @Override
-        public boolean allows(AclOperation operation, ResourceType type, String name) {
-            return true;
-        }
+    Permissions ALL = uniform(true);
 
-        @Override
-        public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
-            return true;
-        }
-
-        @Override
-        public boolean allowsAny(AclOperation operation, ResourceType type) {
-            return true;
-        }
-    };
-
-    Permissions NONE = new Permissions() {
-        @Override
-        public boolean allows(AclOperation operation, ResourceType type, String name) {
-            return false;
-        }
-
-        @Override
-        public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
-            return false;
-        }
-
-        @Override
-        public boolean allowsAny(AclOperation operation, ResourceType type) {
-            return false;
-        }
-    };
+    Permissions NONE = uniform(false);
 
     /**
      * Returns whether the caller may do what it has asked for. A denial is logged and counted.
@@ -52,4 +22,23 @@ public interface Permissions {
 
     /** Returns whether the caller may do this to at least one resource of the type. A denial is no event. */
     boolean allowsAny(AclOperation operation, ResourceType type);
+
+    private static Permissions uniform(boolean isAllowed) {
+        return new Permissions() {
+            @Override
+            public boolean allows(AclOperation operation, ResourceType type, String name) {
+                return isAllowed;
+            }
+
+            @Override
+            public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
+                return isAllowed;
+            }
+
+            @Override
+            public boolean allowsAny(AclOperation operation, ResourceType type) {
+                return isAllowed;
+            }
+        };
+    }
 }

@@ -20,7 +20,7 @@ public final class DeleteRecordsJson {
     private DeleteRecordsJson() {}
 
     public static DeleteRecordsRequest read(TopicName topic, String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("partitions"));
+        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("partitions"));
         body.required("partitions", body.value("partitions"));
         List<DeleteRecordsRequest.PartitionDeletion> entries = new ArrayList<>();
         for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
@@ -43,14 +43,8 @@ public final class DeleteRecordsJson {
         for (int i = 0; i < answers.size(); i++) {
             ObjectNode deleted = data.addObject()
                     .put("partition_id", request.partitions().get(i).partition());
-            if (answers.get(i) instanceof ResultOrError.Success<Long> success) {
-                deleted.put("low_watermark", success.value());
-                ListOffsetsJson.putError(deleted, Optional.empty());
-            } else {
-                deleted.put("low_watermark", NO_OFFSET);
-                ListOffsetsJson.putError(
-                        deleted, Optional.of(((ResultOrError.Failure<Long>) answers.get(i)).details()));
-            }
+            deleted.put("low_watermark", answers.get(i).orElseGet(refusal -> NO_OFFSET));
+            ListOffsetsJson.putError(deleted, answers.get(i));
         }
         return json;
     }

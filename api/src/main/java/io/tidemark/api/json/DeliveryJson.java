@@ -20,8 +20,7 @@ public final class DeliveryJson {
     private DeliveryJson() {}
 
     public static Bytes received(QueueName queue, Received received, RangePageJson records) {
-        return Bytes.wrap(StrictJsonMapper.write(json -> {
-            json.writeStartObject();
+        return StrictJsonMapper.writeObject(json -> {
             json.writeStringField("kind", "KafkaDeliveryList");
             writeResults(json, received.results());
             json.writeNumberField("retry_after_ms", received.retryAfter().toMillis());
@@ -40,17 +39,14 @@ public final class DeliveryJson {
                 json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeEndObject();
-        }));
+        });
     }
 
     public static Bytes acknowledged(List<Result> results) {
-        return Bytes.wrap(StrictJsonMapper.write(json -> {
-            json.writeStartObject();
+        return StrictJsonMapper.writeObject(json -> {
             json.writeStringField("kind", "KafkaAcknowledgementResults");
             writeResults(json, results);
-            json.writeEndObject();
-        }));
+        });
     }
 
     private static void writeResults(JsonGenerator json, List<Result> results) throws IOException {

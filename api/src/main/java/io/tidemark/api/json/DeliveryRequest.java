@@ -8,7 +8,6 @@ import static io.tidemark.queue.Acknowledgement.Type.RENEW;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.Acknowledgements;
 import io.tidemark.queue.QueueName;
@@ -33,7 +32,7 @@ public record DeliveryRequest(Acknowledgements acknowledgements, int limit, Dura
             Stream.of(ACCEPT, RELEASE, REJECT, RENEW).collect(Collectors.toMap(Enum::name, type -> type));
 
     public static DeliveryRequest readReceive(QueueName queue, String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), OF_RECEIVE);
+        JsonFieldReader body = JsonFieldReader.ofBody(text, OF_RECEIVE);
         return new DeliveryRequest(
                 acknowledgements(queue, body),
                 body.number("limit", 1, QueueService.MAX_RECORDS)
@@ -45,7 +44,7 @@ public record DeliveryRequest(Acknowledgements acknowledgements, int limit, Dura
     }
 
     public static Acknowledgements readAcknowledge(QueueName queue, String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), OF_ACKNOWLEDGE);
+        JsonFieldReader body = JsonFieldReader.ofBody(text, OF_ACKNOWLEDGE);
         body.required("acknowledgements", body.value("acknowledgements"));
         return acknowledgements(queue, body);
     }

@@ -1,7 +1,6 @@
 package io.tidemark.api.json;
 
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.record.RecordPart;
 import java.util.List;
@@ -14,8 +13,7 @@ import java.util.Optional;
  */
 public record ErasureJson(Optional<Integer> partition, Bytes key) {
     public static ErasureJson read(String text) {
-        JsonFieldReader body =
-                JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("partition_id", "table", "key"));
+        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("partition_id", "table", "key"));
         Optional<Long> partition = body.number("partition_id", Integer.MIN_VALUE, Integer.MAX_VALUE);
         if (partition.isPresent() == body.flag("table").orElse(false)) {
             throw HttpErrorException.badRequest("The body needs either partition_id, or table with the value true.");

@@ -5,7 +5,6 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.group.Group;
 import io.tidemark.group.GroupConfig;
 import io.tidemark.group.GroupConfigKey;
-import java.util.Optional;
 
 /** Writes the configs of a group. */
 public final class GroupConfigJson {
@@ -22,7 +21,6 @@ public final class GroupConfigJson {
                 .list(
                         "configs",
                         "KafkaGroupConfigList",
-                        Optional.empty(),
                         config.described().stream()
                                 .map(key -> config(config, key))
                                 .toList());

@@ -47,6 +47,11 @@ public final class JsonFieldReader {
         return new JsonFieldReader(where, object);
     }
 
+    /** Works like {@link #of} for the whole body of a request. */
+    public static JsonFieldReader ofBody(String text, List<String> known) {
+        return of("The body", StrictJsonMapper.read(text), known);
+    }
+
     public Optional<JsonNode> value(String name) {
         return Optional.ofNullable(node.get(name)).filter(value -> !value.isNull());
     }

@@ -50,10 +50,8 @@ public final class ListOffsetsJson {
 
     /** @param topicOfPath the only topic that the body may name, because an IAM policy sees only the path */
     public static ListOffsetsJson read(String text, Optional<String> topicOfPath, PermissionChecker permissions) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body",
-                StrictJsonMapper.read(text),
-                List.of("isolation_level", "include_timestamps", "partitions"));
+        JsonFieldReader body =
+                JsonFieldReader.ofBody(text, List.of("isolation_level", "include_timestamps", "partitions"));
         body.required("partitions", body.value("partitions"));
         List<ParsedOffsetQuery> entries = new ArrayList<>();
         for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
@@ -90,11 +88,7 @@ public final class ListOffsetsJson {
      */
     public ListOffsetsRequest toRequest() {
         List<ListOffsetsRequest.OffsetQuery> requests = new ArrayList<>();
-        entries.forEach(entry -> {
-            if (entry.request() instanceof ResultOrError.Success<ListOffsetsRequest.OffsetQuery> success) {
-                requests.add(success.value());
-            }
-        });
+        entries.forEach(entry -> entry.request().toOptional().ifPresent(requests::add));
         return new ListOffsetsRequest(isolation, includeTimestamps, requests);
     }
 
@@ -111,18 +105,15 @@ public final class ListOffsetsJson {
             ObjectNode listed =
                     data.addObject().put("topic_name", entry.topicName()).put("partition_id", entry.partition());
             ResultOrError<OffsetLookupResult> answer = entry.request().then(asked -> next.next());
-            if (answer instanceof ResultOrError.Success<OffsetLookupResult> success) {
-                PartitionOffsetsJson.putOffset(listed, success.value());
-                putError(listed, Optional.empty());
-            } else {
-                PartitionOffsetsJson.putOffset(listed, OffsetLookupResult.NO_MATCH);
-                putError(listed, Optional.of(((ResultOrError.Failure<OffsetLookupResult>) answer).details()));
-            }
+            PartitionOffsetsJson.putOffset(listed, answer.orElseGet(refusal -> OffsetLookupResult.NO_MATCH));
+            putError(listed, answer);
         }
         return json;
     }
 
-    static void putError(ObjectNode json, Optional<KafkaErrorDetails> refusal) {
+    static void putError(ObjectNode json, ResultOrError<?> answer) {
+        Optional<KafkaErrorDetails> refusal =
+                answer instanceof ResultOrError.Failure<?> failure ? Optional.of(failure.details()) : Optional.empty();
         KafkaError error = refusal.map(KafkaErrorDetails::error).orElse(KafkaError.NONE);
         json.put("kafka_error", error.name()).put("kafka_error_code", error.code());
         refusal.ifPresent(refused -> json.put("message", refused.message()));

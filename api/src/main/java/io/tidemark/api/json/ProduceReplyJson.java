@@ -109,16 +109,14 @@ public final class ProduceReplyJson {
             }
             return Bytes.wrap(StrictJsonMapper.bytes(report));
         }
-        return Bytes.wrap(StrictJsonMapper.write(json -> {
-            json.writeStartObject();
+        return StrictJsonMapper.writeObject(json -> {
             if (id.isPresent()) {
                 json.writeStringField("id", id.get());
             } else {
                 json.writeNumberField("error_code", 200);
             }
             writeStored(json, record, HttpErrorConverter.valueOf(answer));
-            json.writeEndObject();
-        }));
+        });
     }
 
     private void writeStored(JsonGenerator json, NewRecordJson record, RecordAppendResult produced) throws IOException {

@@ -3,7 +3,6 @@ package io.tidemark.api.json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.group.GroupConfigKey;
 import io.tidemark.group.GroupId;
 import io.tidemark.queue.QueueAges;
@@ -28,8 +27,7 @@ public final class QueueJson {
     }
 
     public static NewQueue readPut(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body", StrictJsonMapper.read(text), List.of("start", "dead_letters", "retry_backoff_ms"));
+        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("start", "dead_letters", "retry_backoff_ms"));
         return new NewQueue(
                 TimestampParser.start(body),
                 body.flag("dead_letters").orElse(true),
@@ -75,9 +73,7 @@ public final class QueueJson {
 
     /** @param hasMore whether another page follows. Then {@code names} must not be empty. */
     public ObjectNode list(List<QueueName> names, boolean hasMore) {
-        Optional<String> next = hasMore
-                ? Optional.of("page_token=" + RestResourcePathAndName.encode(text(names.get(names.size() - 1))))
-                : Optional.empty();
+        Optional<String> next = hasMore ? Optional.of(text(names.get(names.size() - 1))) : Optional.empty();
         return RestResourcePathAndName.cluster(clusterId)
                 .list(
                         "queues",

@@ -70,8 +70,7 @@ public final class RangePageJson {
             int maxParallel,
             boolean isCompacted,
             StrictJsonMapper.ValueWriter more) {
-        return Bytes.wrap(StrictJsonMapper.write(json -> {
-            json.writeStartObject();
+        return StrictJsonMapper.writeObject(json -> {
             json.writeStringField("kind", "KafkaRecordPage");
             writeProgress(json, page, advisesPause);
             writeStart(json, page, isCompacted);
@@ -79,21 +78,16 @@ public final class RangePageJson {
             more.write(json);
             json.writeArrayFieldStart("data");
             for (RangeRecord found : page.records()) {
-                write(json, found);
+                json.writeStartObject();
+                writeFields(json, found);
+                json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeEndObject();
-        }));
+        });
     }
 
     public Bytes record(RangeRecord found) {
-        return Bytes.wrap(StrictJsonMapper.write(json -> write(json, found)));
-    }
-
-    private void write(JsonGenerator json, RangeRecord found) throws IOException {
-        json.writeStartObject();
-        writeFields(json, found);
-        json.writeEndObject();
+        return StrictJsonMapper.writeObject(json -> writeFields(json, found));
     }
 
     void writeFields(JsonGenerator json, RangeRecord found) throws IOException {
@@ -108,22 +102,16 @@ public final class RangePageJson {
 
     /** Returns an object with the fields of a page that say how far the read is. */
     public static Bytes progress(RangePage page, boolean advisesPause, int maxParallel, boolean isCompacted) {
-        return Bytes.wrap(StrictJsonMapper.write(json -> {
-            json.writeStartObject();
+        return StrictJsonMapper.writeObject(json -> {
             writeProgress(json, page, advisesPause);
             writeStart(json, page, isCompacted);
             writeOffer(json, page, maxParallel);
-            json.writeEndObject();
-        }));
+        });
     }
 
     /** Returns the data of the event that ends a page in a stream. */
     public static Bytes checkpoint(RangePage page) {
-        return Bytes.wrap(StrictJsonMapper.write(json -> {
-            json.writeStartObject();
-            writeProgress(json, page, /* advisesPause= */ false);
-            json.writeEndObject();
-        }));
+        return StrictJsonMapper.writeObject(json -> writeProgress(json, page, /* advisesPause= */ false));
     }
 
     private static void writeProgress(JsonGenerator json, RangePage page, boolean advisesPause) throws IOException {

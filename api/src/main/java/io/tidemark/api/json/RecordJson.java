@@ -79,13 +79,7 @@ public record RecordJson(
     }
 
     Bytes bytes(RangeRecord found, DecodedParts decoded) {
-        return Bytes.wrap(StrictJsonMapper.write(json -> write(json, found, decoded)));
-    }
-
-    private void write(JsonGenerator json, RangeRecord found, DecodedParts decoded) throws IOException {
-        json.writeStartObject();
-        writeFields(json, found, decoded);
-        json.writeEndObject();
+        return StrictJsonMapper.writeObject(json -> writeFields(json, found, decoded));
     }
 
     void writeFields(JsonGenerator json, RangeRecord found, DecodedParts decoded) throws IOException {

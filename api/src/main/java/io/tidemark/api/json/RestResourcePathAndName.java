@@ -80,10 +80,15 @@ public record RestResourcePathAndName(String path, String name) {
         return new RestResourcePathAndName(path + "/" + kind, name + "/" + kind);
     }
 
+    /** Returns the JSON for a list of child resources that has only one page. */
+    public ObjectNode list(String collection, String kind, List<ObjectNode> members) {
+        return list(collection, kind, Optional.empty(), members);
+    }
+
     /**
      * Returns the JSON for a list of child resources, such as the topics of a cluster.
      *
-     * @param next the query string for the next page; absent on the last page
+     * @param next the token of the next page; absent on the last page
      */
     public ObjectNode list(String collection, String kind, Optional<String> next, List<ObjectNode> members) {
         return listAt(path + "/" + collection, kind, next, members);
@@ -102,7 +107,7 @@ public record RestResourcePathAndName(String path, String name) {
             sizeBytes += GatewayResponse.sizeOf(Bytes.wrap(StrictJsonMapper.bytes(member))) + 1;
             if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES && !page.isEmpty()) {
                 String last = page.get(page.size() - 1).path(nameField).asText();
-                return list(collection, kind, Optional.of("page_token=" + encode(last)), page);
+                return list(collection, kind, Optional.of(last), page);
             }
             page.add(member);
         }
@@ -113,7 +118,9 @@ public record RestResourcePathAndName(String path, String name) {
         ObjectNode json = StrictJsonMapper.object().put("kind", kind);
         json.putObject("metadata")
                 .put("self", path)
-                .put("next", next.map(query -> path + "?" + query).orElse(null));
+                .put(
+                        "next",
+                        next.map(token -> path + "?page_token=" + encode(token)).orElse(null));
         json.putArray("data").addAll(members);
         return json;
     }

@@ -1,6 +1,5 @@
 package io.tidemark.api.json;
 
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import java.time.Instant;
 import java.util.List;
@@ -15,10 +14,8 @@ import java.util.Optional;
 public record SeekRequest(
         Optional<Long> timestampMs, int partition, long offset, boolean isForwardOnly, SeekReport report) {
     public static SeekRequest read(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body",
-                StrictJsonMapper.read(text),
-                List.of("timestamp", "partition_id", "offset", "forward_only", "validate_only", "allow"));
+        JsonFieldReader body = JsonFieldReader.ofBody(
+                text, List.of("timestamp", "partition_id", "offset", "forward_only", "validate_only", "allow"));
         Optional<Long> timestampMs = body.text("timestamp")
                 .map(time -> TimestampParser.parse(time)
                         .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));

@@ -57,7 +57,7 @@ public final class TopicReplyJson {
                 .list(
                         "topics",
                         "KafkaTopicList",
-                        next.map(TopicReplyJson::pageQuery),
+                        next,
                         topics.stream().map(this::topic).toList());
     }
 
@@ -91,7 +91,6 @@ public final class TopicReplyJson {
                 .list(
                         "partitions",
                         "KafkaPartitionList",
-                        Optional.empty(),
                         IntStream.range(0, topic.partitionCount())
                                 .mapToObj(partition ->
                                         partition(topic, partition, statuses.get(partition), keyIndexes, erasures))
@@ -142,7 +141,6 @@ public final class TopicReplyJson {
                 .list(
                         "configs",
                         "KafkaTopicConfigList",
-                        Optional.empty(),
                         topic.config().described().stream()
                                 .map(config -> config(topic, config))
                                 .toList());
@@ -172,10 +170,6 @@ public final class TopicReplyJson {
                         kafkas.hasEffect()))
                 .ifPresent(each -> putSynonym(synonyms, each));
         return json;
-    }
-
-    private static String pageQuery(String token) {
-        return "page_token=" + RestResourcePathAndName.encode(token);
     }
 
     private ObjectNode putNames(ObjectNode json, Topic topic) {

@@ -3,7 +3,6 @@ package io.tidemark.api.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,9 +38,8 @@ public final class TopicRequestJson {
 
     /** Reads a request to create a topic. */
     public static Creation readCreation(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body",
-                StrictJsonMapper.read(text),
+        JsonFieldReader body = JsonFieldReader.ofBody(
+                text,
                 List.of(
                         "topic_name",
                         "partitions_count",
@@ -104,8 +102,7 @@ public final class TopicRequestJson {
     }
 
     public static Growth readGrowth(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body", StrictJsonMapper.read(text), List.of("partitions_count", "validate_only", "allow"));
+        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("partitions_count", "validate_only", "allow"));
         return new Growth(
                 body.required("partitions_count", partitionsCount(body)),
                 body.flag("validate_only").orElse(false),
@@ -119,7 +116,7 @@ public final class TopicRequestJson {
 
     /** Reads the body of a request that sets one config, and returns the change. */
     public static TopicConfigChange readValue(String name, String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("value"));
+        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("value"));
         return TopicConfigChange.set(name, body.required("value", body.text("value")));
     }
 
@@ -132,7 +129,7 @@ public final class TopicRequestJson {
     }
 
     private static Alteration readChanges(String text, List<String> known) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), known);
+        JsonFieldReader body = JsonFieldReader.ofBody(text, known);
         body.required("data", body.value("data"));
         List<TopicConfigChange> changes = new ArrayList<>();
         for (JsonNode node : body.list("data", HttpLimits.MAX_CONFIGS)) {

@@ -37,10 +37,8 @@ public final class TransactionJson {
 
     /** Parses an InitProducerId request. The values are validated against Kafka's rules later. */
     public static InitProducerIdParameters readInit(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body",
-                StrictJsonMapper.read(text),
-                List.of("transactional_id", "transaction_timeout_ms", "producer_id", "producer_epoch"));
+        JsonFieldReader body = JsonFieldReader.ofBody(
+                text, List.of("transactional_id", "transaction_timeout_ms", "producer_id", "producer_epoch"));
         return new InitProducerIdParameters(
                 body.text("transactional_id"),
                 Duration.ofMillis(body.number("transaction_timeout_ms", Integer.MIN_VALUE, Integer.MAX_VALUE)
@@ -52,8 +50,7 @@ public final class TransactionJson {
     }
 
     public static EndTransactionRequest readEnd(String transactionalId, String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body", StrictJsonMapper.read(text), List.of("producer_id", "producer_epoch", "committed"));
+        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("producer_id", "producer_epoch", "committed"));
         return new EndTransactionRequest(
                 transactionalId,
                 body.required("producer_id", body.number("producer_id", Long.MIN_VALUE, Long.MAX_VALUE)),
@@ -75,7 +72,7 @@ public final class TransactionJson {
                 .list(
                         TRANSACTIONS,
                         "KafkaTransactionList",
-                        page.next().map(token -> "page_token=" + RestResourcePathAndName.encode(token)),
+                        page.next(),
                         page.transactions().stream()
                                 .map(each -> transaction(clusterId, each))
                                 .toList());

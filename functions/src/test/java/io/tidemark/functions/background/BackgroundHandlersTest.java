@@ -191,7 +191,7 @@ class BackgroundHandlersTest {
     }
 
     private HandlerDependencies withMetrics(Answer answer) {
-        Optional<MetricLogLine> metrics = Optional.of(new MetricLogLine("Tidemark", "function", Map.of()));
+        Optional<MetricLogLine> metrics = Optional.of(new MetricLogLine("Tidemark", "function", Map.of(), false));
         InvocationLogger logger =
                 new InvocationLogger(clock, new JsonLogFormatter(), new StoreUsageCounter(), metrics, metricLines::add);
         InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);

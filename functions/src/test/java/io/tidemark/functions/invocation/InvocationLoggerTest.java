@@ -167,7 +167,7 @@ class InvocationLoggerTest {
                         CLOCK,
                         new JsonLogFormatter(),
                         meter,
-                        Optional.of(new MetricLogLine("Tidemark", "prod-fetch", dimensions)),
+                        Optional.of(new MetricLogLine("Tidemark", "prod-fetch", dimensions, false)),
                         output::add));
     }
 
