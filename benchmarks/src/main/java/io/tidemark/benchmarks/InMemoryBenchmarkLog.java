@@ -81,9 +81,6 @@ final class InMemoryBenchmarkLog {
     }
 
     static <T> T checked(ResultOrError<T> answer) {
-        if (answer instanceof ResultOrError.Success<T> success) {
-            return success.value();
-        }
-        throw new IllegalStateException(answer.toString());
+        return answer.orElseThrow(refusal -> new IllegalStateException(refusal.toString()));
     }
 }

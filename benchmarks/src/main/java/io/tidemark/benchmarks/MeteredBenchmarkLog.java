@@ -1,5 +1,7 @@
 package io.tidemark.benchmarks;
 
+import static io.tidemark.benchmarks.InMemoryBenchmarkLog.checked;
+
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.log.FetchRequest;
@@ -14,7 +16,6 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
@@ -115,12 +116,5 @@ final class MeteredBenchmarkLog {
         StoreUsage before = meter.reading();
         work.run();
         return meter.reading().minus(before);
-    }
-
-    private static <T> T checked(ResultOrError<T> answer) {
-        if (answer instanceof ResultOrError.Success<T> success) {
-            return success.value();
-        }
-        throw new IllegalStateException(answer.toString());
     }
 }

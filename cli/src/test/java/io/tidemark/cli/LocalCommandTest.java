@@ -184,7 +184,7 @@ class LocalCommandTest {
     void kafkaOptionsSetPortAndMaxTransactionTimeout() {
         assertThat(parse("--kafka-port", "19092")).isEqualTo(ServerOptions.DEFAULT.withKafkaPort(19_092));
         assertThat(parse("--max-transaction-timeout", "3600").brokerSettings())
-                .isEqualTo(new BrokerSettings(true, Duration.ofHours(1), Map.of()));
+                .isEqualTo(new BrokerSettings(true, Duration.ofHours(1), Map.of(), true, Optional.empty()));
         assertRejected(
                 "--max-transaction-timeout 0 is not a time from 1s to 2000000s, such as 15m",
                 "--max-transaction-timeout",

@@ -1,17 +1,12 @@
 package io.tidemark.server;
 
 import io.tidemark.record.Bytes;
-import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ForwardingObjectStore;
-import io.tidemark.store.Item;
-import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoreUnavailableException;
-import java.util.List;
+import io.tidemark.store.WriteCheckingItemStore;
 
 /** Makes stores refuse each change of an item and each new batch, with a reason that reaches the client. */
 final class ReadOnlyStores {
@@ -24,19 +19,9 @@ final class ReadOnlyStores {
                 throw StoreUnavailableException.withAdvice(reason);
             }
         };
-        ItemStore items = new ForwardingItemStore(stores.items()) {
+        ItemStore items = new WriteCheckingItemStore(stores.items()) {
             @Override
-            public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-                throw StoreUnavailableException.withAdvice(reason);
-            }
-
-            @Override
-            public ConditionalWriteResult<Item> delete(ItemKey key, List<ItemCondition> conditions) {
-                throw StoreUnavailableException.withAdvice(reason);
-            }
-
-            @Override
-            public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
+            protected void beforeWrite(ItemKey key) {
                 throw StoreUnavailableException.withAdvice(reason);
             }
         };

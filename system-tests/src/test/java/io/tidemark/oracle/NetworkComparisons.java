@@ -165,7 +165,7 @@ public abstract class NetworkComparisons {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     tidemark,
                     "test",
-                    new BrokerSettings(false, Duration.ofMinutes(15), Map.of()),
+                    new BrokerSettings(false, Duration.ofMinutes(15), Map.of(), true, Optional.empty()),
                     SystemEnvironment.create());
             KafkaConnection connection = KafkaConnection.to(server.bootstrapServers());
             OPEN.add(connection);

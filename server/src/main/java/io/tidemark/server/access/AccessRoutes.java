@@ -14,7 +14,6 @@ import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -55,7 +54,7 @@ public final class AccessRoutes {
     }
 
     private ApiReply list(String collection, String kind, List<ObjectNode> members) {
-        return ApiReply.json(200, cluster.list(collection, kind, Optional.empty(), members));
+        return ApiReply.json(200, cluster.list(collection, kind, members));
     }
 
     private ApiReply putUser(ApiRequest request) {
@@ -92,7 +91,7 @@ public final class AccessRoutes {
 
     /** Reads the ACLs of a request, and gives each its own line in the change log. */
     private static List<AclBinding> acls(ApiRequest request) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(request.text()), List.of("data"));
+        JsonFieldReader body = JsonFieldReader.ofBody(request.text(), List.of("data"));
         body.required("data", body.value("data"));
         List<JsonNode> all = body.list("data", MAX_ACLS_PER_REQUEST);
         List<AclBinding> acls = IntStream.range(0, all.size())

@@ -126,7 +126,7 @@ public final class ConsumerGroupHttpApi {
         Map<String, ConsumerGroupDescription> described = groups.describe(checkLength(ids));
         ids.forEach(
                 id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group, permissions))));
-        return cluster.list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), all);
+        return cluster.list(COLLECTION, "KafkaConsumerGroupList", all);
     }
 
     /** Lists the groups that have committed an offset in a topic, each with its lag there. */
@@ -144,7 +144,7 @@ public final class ConsumerGroupHttpApi {
                 .map(group -> describe(group, request.permissions()).put("lag", lags.get(group.groupId())))
                 .toList();
         return RestResourcePathAndName.topic(clusterId, request.topic())
-                .list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), readers);
+                .list(COLLECTION, "KafkaConsumerGroupList", readers);
     }
 
     private static <T> List<T> checkLength(List<T> entries) {
@@ -188,7 +188,6 @@ public final class ConsumerGroupHttpApi {
                 .list(
                         "offsets:reset",
                         "KafkaConsumerGroupOffsetList",
-                        Optional.empty(),
                         reset.report().rows(reset.topic()));
     }
 
@@ -220,7 +219,7 @@ public final class ConsumerGroupHttpApi {
         List<ObjectNode> members = group.members().stream()
                 .map(member -> consumer(group, member, permissions))
                 .toList();
-        return resource(group.groupId()).list("consumers", "KafkaConsumerList", Optional.empty(), members);
+        return resource(group.groupId()).list("consumers", "KafkaConsumerList", members);
     }
 
     private ObjectNode consumer(ApiRequest request) throws ExecutionException, InterruptedException {
@@ -270,7 +269,7 @@ public final class ConsumerGroupHttpApi {
         List<ObjectNode> all = checkLength(lagReader.lags(group.groupId(), permissions::maySeeTopic)).stream()
                 .map(lag -> lag(group, lag, readers))
                 .toList();
-        return resource(group.groupId()).list("lags", "KafkaConsumerLagList", Optional.empty(), all);
+        return resource(group.groupId()).list("lags", "KafkaConsumerLagList", all);
     }
 
     /** Works like {@link #lags}, but also lists the partitions without a commit, which Confluent's API leaves out. */
@@ -281,7 +280,7 @@ public final class ConsumerGroupHttpApi {
                 group.groupId(), readers.keySet(), permissions::maySeeTopic, ConsumerGroupHttpApi::checkLength);
         List<ObjectNode> all =
                 lags.stream().map(lag -> lag(group, lag, readers)).toList();
-        return resource(group.groupId()).list("backlog", "KafkaConsumerBacklog", Optional.empty(), all);
+        return resource(group.groupId()).list("backlog", "KafkaConsumerBacklog", all);
     }
 
     private ObjectNode lag(ApiRequest request) throws ExecutionException, InterruptedException {

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
@@ -99,8 +98,7 @@ final class GroupLagReader {
                 continue;
             }
             Topic topic = HttpErrorConverter.valueOf(found);
-            IntStream.range(0, topic.partitionCount())
-                    .mapToObj(number -> new io.tidemark.topic.TopicPartition(topic.name(), number))
+            topic.namedPartitions()
                     .forEach(each -> positions.putIfAbsent(each, new Position(groupId, each, NO_COMMIT)));
             checkLength.accept(positions.size());
         }

@@ -6,7 +6,6 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.SeekReport;
 import io.tidemark.api.json.TimestampParser;
@@ -48,9 +47,8 @@ record GroupOffsetResetRequest(
         SeekReport report) {
 
     static GroupOffsetResetRequest read(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body",
-                StrictJsonMapper.read(text),
+        JsonFieldReader body = JsonFieldReader.ofBody(
+                text,
                 List.of("topic_name", "partition_id", "timestamp", "offset", "partitions", "validate_only", "allow"));
         Optional<Integer> partition = partitionId(body);
         Optional<Long> timestamp = body.value("timestamp")

@@ -56,47 +56,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AddOffsetsToTxnRequest;
-import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
-import org.apache.kafka.common.requests.AlterClientQuotasRequest;
-import org.apache.kafka.common.requests.AlterConfigsRequest;
-import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
-import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.CreateAclsRequest;
-import org.apache.kafka.common.requests.CreatePartitionsRequest;
-import org.apache.kafka.common.requests.CreateTopicsRequest;
-import org.apache.kafka.common.requests.DeleteAclsRequest;
-import org.apache.kafka.common.requests.DeleteRecordsRequest;
-import org.apache.kafka.common.requests.DeleteTopicsRequest;
-import org.apache.kafka.common.requests.DescribeAclsRequest;
-import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
-import org.apache.kafka.common.requests.DescribeClusterRequest;
-import org.apache.kafka.common.requests.DescribeConfigsRequest;
-import org.apache.kafka.common.requests.DescribeLogDirsRequest;
-import org.apache.kafka.common.requests.DescribeProducersRequest;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
-import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
-import org.apache.kafka.common.requests.DescribeTransactionsRequest;
-import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
-import org.apache.kafka.common.requests.ElectLeadersRequest;
-import org.apache.kafka.common.requests.EndTxnRequest;
-import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FindCoordinatorRequest;
-import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
-import org.apache.kafka.common.requests.InitProducerIdRequest;
-import org.apache.kafka.common.requests.ListConfigResourcesRequest;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
-import org.apache.kafka.common.requests.ListTransactionsRequest;
-import org.apache.kafka.common.requests.MetadataRequest;
-import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
-import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestContext;
-import org.apache.kafka.common.requests.ShareAcknowledgeRequest;
-import org.apache.kafka.common.requests.ShareFetchRequest;
-import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -131,15 +91,14 @@ record RequestHandlerRegistryFactory(
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
         KafkaQuotas kafkaQuotas = new KafkaQuotas(quotas);
         FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, traffic, kafkaQuotas, environment);
-        served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
+        served.add(ApiKeys.API_VERSIONS, new ApiVersionsApi(served)::handle);
         served.add(
                 ApiKeys.PRODUCE,
-                ProduceRequest.class,
                 new ProduceApi(tidemark, writer, earlyClients, traffic, servers::self, environment)::handle);
-        served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
+        served.add(ApiKeys.FETCH, fetch::handle);
         ShareApi share = new ShareApi(tidemark, workers, fetchMemory, memberMemory, traffic, environment);
-        served.add(ApiKeys.SHARE_FETCH, ShareFetchRequest.class, share::fetch);
-        served.add(ApiKeys.SHARE_ACKNOWLEDGE, ShareAcknowledgeRequest.class, share::acknowledge);
+        served.add(ApiKeys.SHARE_FETCH, share::fetch);
+        served.add(ApiKeys.SHARE_ACKNOWLEDGE, share::acknowledge);
         served.onDisconnect(share::disconnected);
         addRecords(served);
         addTopics(served);
@@ -167,41 +126,23 @@ record RequestHandlerRegistryFactory(
     }
 
     private void addRecords(RequestHandlerRegistry served) {
-        served.add(ApiKeys.LIST_OFFSETS, ListOffsetsRequest.class, new ListOffsetsApi(tidemark, workers)::handle);
-        served.addBlocking(
-                ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-                OffsetsForLeaderEpochRequest.class,
-                new OffsetForLeaderEpochApi(tidemark)::answer);
-        served.addBlocking(ApiKeys.DELETE_RECORDS, DeleteRecordsRequest.class, new DeleteRecordsApi(tidemark)::answer);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_PRODUCERS, DescribeProducersRequest.class, new DescribeProducersApi(tidemark)::answer);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_LOG_DIRS,
-                DescribeLogDirsRequest.class,
-                new DescribeLogDirsApi(tidemark, servers)::answer);
+        served.add(ApiKeys.LIST_OFFSETS, new ListOffsetsApi(tidemark, workers)::handle);
+        served.addBlocking(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochApi(tidemark)::answer);
+        served.addBlocking(ApiKeys.DELETE_RECORDS, new DeleteRecordsApi(tidemark)::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersApi(tidemark)::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsApi(tidemark, servers)::answer);
     }
 
     private void addTopics(RequestHandlerRegistry served) {
         TopicAdmin topics = tidemark.topics();
 
-        served.addBlocking(ApiKeys.METADATA, MetadataRequest.class, new MetadataApi(topics, servers, settings)::answer);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-                DescribeTopicPartitionsRequest.class,
-                new DescribeTopicPartitionsApi(topics, servers)::answer);
-        served.addBlocking(
-                ApiKeys.CREATE_TOPICS, CreateTopicsRequest.class, new CreateTopicsApi(topics, servers)::answer);
-        served.addBlocking(ApiKeys.DELETE_TOPICS, DeleteTopicsRequest.class, new DeleteTopicsApi(topics)::answer);
-        served.addBlocking(
-                ApiKeys.CREATE_PARTITIONS,
-                CreatePartitionsRequest.class,
-                new CreatePartitionsApi(topics, servers)::answer);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_CLUSTER, DescribeClusterRequest.class, new DescribeClusterApi(servers)::answer);
-        served.add(
-                ApiKeys.FIND_COORDINATOR,
-                FindCoordinatorRequest.class,
-                new FindCoordinatorApi(servers, groups::coordinatorOf, workers)::handle);
+        served.addBlocking(ApiKeys.METADATA, new MetadataApi(topics, servers, settings)::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsApi(topics, servers)::answer);
+        served.addBlocking(ApiKeys.CREATE_TOPICS, new CreateTopicsApi(topics, servers)::answer);
+        served.addBlocking(ApiKeys.DELETE_TOPICS, new DeleteTopicsApi(topics)::answer);
+        served.addBlocking(ApiKeys.CREATE_PARTITIONS, new CreatePartitionsApi(topics, servers)::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterApi(servers)::answer);
+        served.add(ApiKeys.FIND_COORDINATOR, new FindCoordinatorApi(servers, groups::coordinatorOf, workers)::handle);
     }
 
     private void addConfigs(RequestHandlerRegistry served) {
@@ -211,80 +152,58 @@ record RequestHandlerRegistryFactory(
                 new BrokerConfigs(servers::self, protocol, settings, limits, topics.defaults(), groups.settings());
         DescribeConfigsApi describe = new DescribeConfigsApi(topics, tidemark.groups(), servers, configs);
         AlterConfigsApi alter = new AlterConfigsApi(topics, tidemark.groups());
-        served.addBlocking(ApiKeys.DESCRIBE_CONFIGS, DescribeConfigsRequest.class, describe::answer);
-        served.addBlocking(ApiKeys.LIST_CONFIG_RESOURCES, ListConfigResourcesRequest.class, describe::answer);
-        served.addBlocking(ApiKeys.ALTER_CONFIGS, AlterConfigsRequest.class, alter::answer);
-        served.addBlocking(ApiKeys.INCREMENTAL_ALTER_CONFIGS, IncrementalAlterConfigsRequest.class, alter::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_CONFIGS, describe::answer);
+        served.addBlocking(ApiKeys.LIST_CONFIG_RESOURCES, describe::list);
+        served.addBlocking(ApiKeys.ALTER_CONFIGS, alter::replace);
+        served.addBlocking(ApiKeys.INCREMENTAL_ALTER_CONFIGS, alter::alter);
     }
 
     private void addCluster(RequestHandlerRegistry served) {
         ReassignmentsApi reassignments = new ReassignmentsApi(tidemark.topics(), servers);
-        served.addBlocking(
-                ApiKeys.ALTER_PARTITION_REASSIGNMENTS, AlterPartitionReassignmentsRequest.class, reassignments::answer);
-        served.addBlocking(
-                ApiKeys.LIST_PARTITION_REASSIGNMENTS, ListPartitionReassignmentsRequest.class, reassignments::answer);
-        served.addBlocking(
-                ApiKeys.ELECT_LEADERS, ElectLeadersRequest.class, new ElectLeadersApi(tidemark.topics())::answer);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_QUORUM,
-                DescribeQuorumRequest.class,
-                new DescribeQuorumApi(servers, environment.clock())::answer);
+        served.addBlocking(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, reassignments::answer);
+        served.addBlocking(ApiKeys.LIST_PARTITION_REASSIGNMENTS, reassignments::list);
+        served.addBlocking(ApiKeys.ELECT_LEADERS, new ElectLeadersApi(tidemark.topics())::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumApi(servers, environment.clock())::answer);
     }
 
     private static void addUsersAndAcls(RequestHandlerRegistry served, AccessRules rules) {
         AclsApi acls = new AclsApi(rules);
-        served.addBlocking(ApiKeys.DESCRIBE_ACLS, DescribeAclsRequest.class, acls::describe);
-        served.addBlocking(ApiKeys.CREATE_ACLS, CreateAclsRequest.class, acls::create);
-        served.addBlocking(ApiKeys.DELETE_ACLS, DeleteAclsRequest.class, acls::delete);
+        served.addBlocking(ApiKeys.DESCRIBE_ACLS, acls::describe);
+        served.addBlocking(ApiKeys.CREATE_ACLS, acls::create);
+        served.addBlocking(ApiKeys.DELETE_ACLS, acls::delete);
         UserCredentialsApi users = new UserCredentialsApi(rules);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, DescribeUserScramCredentialsRequest.class, users::describe);
-        served.addBlocking(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, AlterUserScramCredentialsRequest.class, users::alter);
+        served.addBlocking(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, users::describe);
+        served.addBlocking(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, users::alter);
     }
 
     private static void addAbsentUsersAndAcls(RequestHandlerRegistry served) {
         for (ApiKeys api : List.of(ApiKeys.DESCRIBE_ACLS, ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS)) {
-            served.addBlocking(api, AbstractRequest.class, AbsentFeaturesApi::acls);
+            served.addBlocking(api, AbsentFeaturesApi::acls);
         }
-        served.addBlocking(
-                ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-                DescribeUserScramCredentialsRequest.class,
-                AbsentFeaturesApi::describeUsers);
+        served.addBlocking(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, AbsentFeaturesApi::describeUsers);
     }
 
     private static void addAbsentFeatures(RequestHandlerRegistry served) {
-        served.addBlocking(ApiKeys.SASL_HANDSHAKE, AbstractRequest.class, AbsentFeaturesApi::login);
-        served.addBlocking(ApiKeys.SASL_AUTHENTICATE, AbstractRequest.class, AbsentFeaturesApi::login);
+        served.addBlocking(ApiKeys.SASL_HANDSHAKE, AbsentFeaturesApi::login);
+        served.addBlocking(ApiKeys.SASL_AUTHENTICATE, AbsentFeaturesApi::login);
     }
 
     private void addQuotas(RequestHandlerRegistry served, ClientQuotas quotas) {
         QuotasApi admin = new QuotasApi(quotas);
-        served.addBlocking(ApiKeys.DESCRIBE_CLIENT_QUOTAS, DescribeClientQuotasRequest.class, admin::describe);
-        served.addBlocking(ApiKeys.ALTER_CLIENT_QUOTAS, AlterClientQuotasRequest.class, admin::alter);
+        served.addBlocking(ApiKeys.DESCRIBE_CLIENT_QUOTAS, admin::describe);
+        served.addBlocking(ApiKeys.ALTER_CLIENT_QUOTAS, admin::alter);
     }
 
     private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer) {
-        served.addBlocking(
-                ApiKeys.INIT_PRODUCER_ID, InitProducerIdRequest.class, new InitProducerIdApi(tidemark)::answer);
-        served.addTransactional(
-                ApiKeys.ADD_PARTITIONS_TO_TXN,
-                AddPartitionsToTxnRequest.class,
-                new AddPartitionsToTxnApi(tidemark, writer)::answer);
+        served.addBlocking(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdApi(tidemark)::answer);
+        served.addTransactional(ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnApi(tidemark, writer)::answer);
         served.limit(ApiKeys.ADD_PARTITIONS_TO_TXN, AddPartitionsToTxnApi.MAX_VERSION);
-        served.add(ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(writer, workers)::handle);
+        served.add(ApiKeys.END_TXN, new EndTxnApi(writer, workers)::handle);
         served.addTransactional(
-                ApiKeys.ADD_OFFSETS_TO_TXN,
-                AddOffsetsToTxnRequest.class,
-                new AddOffsetsToTxnApi(tidemark, groups::partition)::answer);
-        served.addTransactional(
-                ApiKeys.WRITE_TXN_MARKERS, WriteTxnMarkersRequest.class, new WriteTxnMarkersApi(tidemark)::answer);
+                ApiKeys.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnApi(tidemark, groups::partition)::answer);
+        served.addTransactional(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersApi(tidemark)::answer);
         served.addBlocking(
-                ApiKeys.LIST_TRANSACTIONS,
-                ListTransactionsRequest.class,
-                new ListTransactionsApi(tidemark, servers, environment.clock())::answer);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_TRANSACTIONS,
-                DescribeTransactionsRequest.class,
-                new DescribeTransactionsApi(tidemark)::answer);
+                ApiKeys.LIST_TRANSACTIONS, new ListTransactionsApi(tidemark, servers, environment.clock())::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsApi(tidemark)::answer);
     }
 }

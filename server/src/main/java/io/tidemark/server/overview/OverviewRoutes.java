@@ -81,7 +81,7 @@ public final class OverviewRoutes {
 
     private ApiReply listServers() {
         List<ObjectNode> live = servers.all().stream().map(this::server).toList();
-        ObjectNode json = cluster.list("servers", "ServerList", Optional.empty(), live);
+        ObjectNode json = cluster.list("servers", "ServerList", live);
         json.put("version", Release.VERSION);
         certificate.ifPresent(
                 files -> json.put("certificate_expiry", files.current().expiry().toString()));
@@ -105,6 +105,6 @@ public final class OverviewRoutes {
                                 .put("topic_name", subscription.topic().value())
                                 .put("subscription_name", subscription.name().value()))
                         .toList();
-        return ApiReply.json(200, cluster.list("subscriptions", "SubscriptionNameList", Optional.empty(), names));
+        return ApiReply.json(200, cluster.list("subscriptions", "SubscriptionNameList", names));
     }
 }

@@ -45,7 +45,7 @@ public final class QuotaRoutes {
                                 (ObjectNode json) -> json.path(USER).asText(""))
                         .thenComparing(json -> json.path(CLIENT_ID).asText("")))
                 .toList();
-        ObjectNode json = cluster.list("quotas", "QuotaList", Optional.empty(), stored);
+        ObjectNode json = cluster.list("quotas", "QuotaList", stored);
         ArrayNode throttled = json.putArray("throttled");
         quotas.throttled()
                 .forEach(each -> throttled

@@ -99,8 +99,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Exhaustive
 @Nightly
 final class BadInputIT {
-    private static final NetworkLimits LIMITS =
-            new NetworkLimits(1 << 20, 3 << 20, 100, Duration.ofSeconds(2), Duration.ofMinutes(10));
+    private static final NetworkLimits LIMITS = new NetworkLimits(
+            1 << 20, 3 << 20, 100, Duration.ofSeconds(2), Duration.ofMinutes(10), NetworkLimits.DEFAULT.heap());
 
     private static TestServer server;
 
@@ -295,7 +295,8 @@ final class BadInputIT {
     @Test
     void smallRequestsAreServedWhileUnfinishedRequestsFillTheMemory() throws IOException {
         Duration never = Duration.ofHours(1);
-        try (TestServer patient = new TestServer(new NetworkLimits(1 << 20, 1 << 20, 100, never, never));
+        try (TestServer patient = new TestServer(
+                        new NetworkLimits(1 << 20, 1 << 20, 100, never, never, NetworkLimits.DEFAULT.heap()));
                 RawClient stalled = new RawClient(patient.port());
                 RawClient client = new RawClient(patient.port())) {
             stalled.send(ByteBuffer.allocate(4).putInt(1 << 20).array());

@@ -56,7 +56,9 @@ final class GroupConfigsIT {
                     "group.consumer.session.timeout.ms", "1800000",
                     "group.streams.session.timeout.ms", "1800000",
                     "group.streams.assignment.interval.ms", "0",
-                    "group.streams.initial.rebalance.delay.ms", "0"));
+                    "group.streams.initial.rebalance.delay.ms", "0"),
+            true,
+            Optional.empty());
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

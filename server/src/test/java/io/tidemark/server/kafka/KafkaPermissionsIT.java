@@ -444,7 +444,7 @@ final class KafkaPermissionsIT {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         env.process(),
                         "cluster",
-                        new BrokerSettings(false, Duration.ofMinutes(1), Map.of()),
+                        new BrokerSettings(false, Duration.ofMinutes(1), Map.of(), true, Optional.empty()),
                         Optional.of(security),
                         SystemEnvironment.create());
                 RawClient client = RawClient.overTls(server.certificates(), second.bootstrapServers())
@@ -467,8 +467,7 @@ final class KafkaPermissionsIT {
         RequestHandlerRegistry registry =
                 new RequestHandlerRegistry(Runnable::run, () -> false, context -> Permissions.ALL);
 
-        assertThatThrownBy(() ->
-                        registry.addBlocking(ApiKeys.UPDATE_FEATURES, AbstractRequest.class, AbsentFeaturesApi::acls))
+        assertThatThrownBy(() -> registry.addBlocking(ApiKeys.UPDATE_FEATURES, AbsentFeaturesApi::acls))
                 .hasMessageContaining("UpdateFeatures has no permission rule");
     }
 

@@ -39,8 +39,8 @@ final class RequestMemoryIT {
     private static final ApiVersionsRequest API_VERSIONS =
             new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0);
 
-    private final TestServer server =
-            new TestServer(new NetworkLimits(LIMIT, 3 * LIMIT, 1_000, Duration.ofMinutes(5), Duration.ofMinutes(10)));
+    private final TestServer server = new TestServer(new NetworkLimits(
+            LIMIT, 3 * LIMIT, 1_000, Duration.ofMinutes(5), Duration.ofMinutes(10), NetworkLimits.DEFAULT.heap()));
 
     @AfterEach
     void allMemoryIsFree() {

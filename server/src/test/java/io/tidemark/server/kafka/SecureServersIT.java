@@ -57,8 +57,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Exhaustive
 class SecureServersIT {
     /** One large request fills the memory. */
-    private static final NetworkLimits LITTLE_MEMORY =
-            new NetworkLimits(1 << 20, 10_000, 100, ConditionWaiter.PATIENCE.multipliedBy(10), Duration.ofMinutes(10));
+    private static final NetworkLimits LITTLE_MEMORY = new NetworkLimits(
+            1 << 20,
+            10_000,
+            100,
+            ConditionWaiter.PATIENCE.multipliedBy(10),
+            Duration.ofMinutes(10),
+            NetworkLimits.DEFAULT.heap());
 
     private static TestServer stores;
     private static Running first;

@@ -70,7 +70,9 @@ final class StoreFaultsIT {
     private static final BrokerSettings SETTINGS = new BrokerSettings(
             true,
             Duration.ofMinutes(15),
-            Map.of("group.initial.rebalance.delay.ms", "0", "group.consumer.assignment.interval.ms", "0"));
+            Map.of("group.initial.rebalance.delay.ms", "0", "group.consumer.assignment.interval.ms", "0"),
+            true,
+            Optional.empty());
 
     private static final Set<Errors> WHILE_LOADING =
             Set.of(Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.COORDINATOR_NOT_AVAILABLE, Errors.NOT_COORDINATOR);

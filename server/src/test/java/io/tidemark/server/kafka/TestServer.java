@@ -56,7 +56,9 @@ public final class TestServer implements AutoCloseable {
     private static final BrokerSettings SETTINGS = new BrokerSettings(
             true,
             Duration.ofMinutes(15),
-            Map.of("group.initial.rebalance.delay.ms", "0", "group.consumer.assignment.interval.ms", "0"));
+            Map.of("group.initial.rebalance.delay.ms", "0", "group.consumer.assignment.interval.ms", "0"),
+            true,
+            Optional.empty());
 
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -95,7 +97,8 @@ public final class TestServer implements AutoCloseable {
         });
         long maxTimeoutMs = Long.parseLong(configs.getOrDefault("transaction.max.timeout.ms", "900000"));
         boolean createsTopics = Boolean.parseBoolean(configs.getOrDefault("auto.create.topics.enable", "true"));
-        return new TestServer(new BrokerSettings(createsTopics, Duration.ofMillis(maxTimeoutMs), groups));
+        return new TestServer(
+                new BrokerSettings(createsTopics, Duration.ofMillis(maxTimeoutMs), groups, true, Optional.empty()));
     }
 
     /** Starts a server that also lists itself under a bootstrap address. */

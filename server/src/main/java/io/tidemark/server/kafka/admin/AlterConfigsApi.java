@@ -45,7 +45,7 @@ public final class AlterConfigsApi {
     }
 
     /** Changes only the configs that the request contains. */
-    public AbstractResponse answer(IncrementalAlterConfigsRequest request, ClientRequestContext source) {
+    public AbstractResponse alter(IncrementalAlterConfigsRequest request, ClientRequestContext source) {
         IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
         Set<ConfigResource> repeated = AdminErrors.repeated(
                 request.data().resources(), each -> resource(each.resourceType(), each.resourceName()));
@@ -54,7 +54,7 @@ public final class AlterConfigsApi {
             ApiError error = repeated.contains(resource)
                     ? invalid(AdminErrors.REPEATED)
                     : AdminErrors.denial(source.entries(), resource)
-                            .orElseGet(() -> alter(
+                            .orElseGet(() -> alterOne(
                                     resource,
                                     asked.configs(),
                                     source,
@@ -69,7 +69,7 @@ public final class AlterConfigsApi {
         return new IncrementalAlterConfigsResponse(response);
     }
 
-    private ApiError alter(
+    private ApiError alterOne(
             ConfigResource resource,
             Collection<AlterableConfig> operations,
             ClientRequestContext source,
@@ -97,7 +97,7 @@ public final class AlterConfigsApi {
     }
 
     /** Replaces all configs of a resource. A config that the request does not contain gets its default value again. */
-    public AbstractResponse answer(AlterConfigsRequest request, ClientRequestContext source) {
+    public AbstractResponse replace(AlterConfigsRequest request, ClientRequestContext source) {
         AlterConfigsResponseData response = new AlterConfigsResponseData();
         Set<ConfigResource> repeated = AdminErrors.repeated(
                 request.data().resources(), each -> resource(each.resourceType(), each.resourceName()));
@@ -106,7 +106,7 @@ public final class AlterConfigsApi {
             ApiError error = repeated.contains(resource)
                     ? invalid(AdminErrors.REPEATED)
                     : AdminErrors.denial(source.entries(), resource)
-                            .orElseGet(() -> replace(
+                            .orElseGet(() -> replaceOne(
                                     resource, asked, source, request.data().validateOnly()));
             response.responses()
                     .add(new AlterConfigsResourceResponse()
@@ -118,7 +118,7 @@ public final class AlterConfigsApi {
         return new AlterConfigsResponse(response);
     }
 
-    private ApiError replace(
+    private ApiError replaceOne(
             ConfigResource resource,
             AlterConfigsRequestData.AlterConfigsResource asked,
             ClientRequestContext source,

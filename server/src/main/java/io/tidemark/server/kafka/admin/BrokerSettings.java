@@ -39,11 +39,6 @@ public record BrokerSettings(
         this(createsTopics, maxTransactionTimeout, groups, isAlone, advertised, Optional.empty(), Optional.empty());
     }
 
-    /** Creates the settings of a server that has exclusive access to its stores. */
-    public BrokerSettings(boolean createsTopics, Duration maxTransactionTimeout, Map<String, String> groups) {
-        this(createsTopics, maxTransactionTimeout, groups, true, Optional.empty());
-    }
-
     /**
      * Returns whether this server can coordinate consumer groups. A server that runs alone always can. A server that
      * shares its table and bucket needs an advertised address. Other servers give this address to the clients whose

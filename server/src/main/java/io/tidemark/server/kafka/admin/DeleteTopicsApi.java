@@ -4,7 +4,6 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.permission.EntryPermissions;
@@ -83,16 +82,11 @@ public final class DeleteTopicsApi {
     }
 
     private static DeletableTopicResult result(DeleteTopicState topic, ResultOrError<Topic> deleted) {
-        if (deleted instanceof ResultOrError.Success<Topic> success) {
-            return new DeletableTopicResult()
-                    .setName(success.value().name().value())
-                    .setTopicId(TopicNameResolver.uuid(success.value().id()));
-        }
-        KafkaErrorDetails refusal = ((ResultOrError.Failure<Topic>) deleted).details();
-        return new DeletableTopicResult()
-                .setName(topic.name())
-                .setTopicId(topic.topicId())
-                .setErrorCode(refusal.error().code())
-                .setErrorMessage(refusal.message());
+        DeletableTopicResult result = new DeletableTopicResult();
+        return deleted.map(gone -> result.setName(gone.name().value()).setTopicId(TopicNameResolver.uuid(gone.id())))
+                .orElseGet(refusal -> result.setName(topic.name())
+                        .setTopicId(topic.topicId())
+                        .setErrorCode(refusal.error().code())
+                        .setErrorMessage(refusal.message()));
     }
 }

@@ -187,7 +187,7 @@ public final class DescribeConfigsApi {
     }
 
     /** Lists the resources that have configs. As in Kafka, a group is not listed while it has none of its own. */
-    public AbstractResponse answer(ListConfigResourcesRequest request, ClientRequestContext source) {
+    public AbstractResponse list(ListConfigResourcesRequest request, ClientRequestContext source) {
         Set<Byte> types = request.data().resourceTypes().isEmpty()
                 ? request.supportedResourceTypes()
                 : Set.copyOf(request.data().resourceTypes());

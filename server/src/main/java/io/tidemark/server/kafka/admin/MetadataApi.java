@@ -5,7 +5,6 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
@@ -88,7 +87,7 @@ public final class MetadataApi {
             for (MetadataRequestTopic asked : request.data().topics()) {
                 Object nameOrId = asked.topicId().equals(Uuid.ZERO_UUID) ? asked.name() : asked.topicId();
                 if (seen.add(nameOrId)) {
-                    response.topics().add(answer(request, asked, named, source));
+                    response.topics().add(describeOrCreate(request, asked, named, source));
                 }
             }
         }
@@ -130,13 +129,15 @@ public final class MetadataApi {
                 .filter(bootstrap -> brokers.stream().noneMatch(bootstrap::isAt));
     }
 
-    private MetadataResponseTopic answer(
+    private MetadataResponseTopic describeOrCreate(
             MetadataRequest request, MetadataRequestTopic asked, NamedTopics named, ClientRequestContext source) {
         // A lookup by topic id has a null name. If the id is unknown, Java clients expect the name "" in the response.
         String name = Optional.ofNullable(asked.name()).orElse("");
         ResultOrError<Topic> found =
                 source.entries().topic(name, asked.topicId(), () -> lookUp(name, asked.topicId(), named));
-        if (isUnknown(found) && request.allowAutoTopicCreation() && settings.createsTopics()) {
+        if (found.hasError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
+                && request.allowAutoTopicCreation()
+                && settings.createsTopics()) {
             try {
                 found = source.topicCreation().topic(name).then(allowed -> create(name, source));
             } catch (StoreUnavailableException e) {
@@ -145,11 +146,8 @@ public final class MetadataApi {
                 return refused(name, asked, Errors.LEADER_NOT_AVAILABLE.code());
             }
         }
-        if (found instanceof ResultOrError.Success<Topic> success) {
-            return metadata(success.value(), source);
-        }
-        KafkaErrorDetails refusal = ((ResultOrError.Failure<Topic>) found).details();
-        return refused(name, asked, refusal.error().code());
+        return found.map(topic -> metadata(topic, source))
+                .orElseGet(refusal -> refused(name, asked, refusal.error().code()));
     }
 
     private static MetadataResponseTopic refused(String name, MetadataRequestTopic asked, short error) {
@@ -175,16 +173,9 @@ public final class MetadataApi {
         }
     }
 
-    private static boolean isUnknown(ResultOrError<Topic> found) {
-        return found instanceof ResultOrError.Failure<Topic> refused
-                && refused.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
-    }
-
     private ResultOrError<Topic> create(String name, ClientRequestContext source) {
         ResultOrError<Topic> created = source.createTopic(topics, new NewTopic(name, Optional.empty(), Map.of()));
-        boolean isTaken = created instanceof ResultOrError.Failure<Topic> refused
-                && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
-        return isTaken ? topics.describe(new TopicName(name)) : created;
+        return created.hasError(KafkaError.TOPIC_ALREADY_EXISTS) ? topics.describe(new TopicName(name)) : created;
     }
 
     private MetadataResponseTopic metadata(Topic topic, ClientRequestContext source) {

@@ -38,7 +38,7 @@ public final class ReassignmentsApi {
         this.servers = servers;
     }
 
-    public AbstractResponse answer(ListPartitionReassignmentsRequest request, ClientRequestContext source) {
+    public AbstractResponse list(ListPartitionReassignmentsRequest request, ClientRequestContext source) {
         return new ListPartitionReassignmentsResponse(
                 new ListPartitionReassignmentsResponseData().setErrorMessage(null));
     }

@@ -236,10 +236,7 @@ final class CoordinatorLeaderElection {
     }
 
     private static <T> T value(ResultOrError<T> answer) {
-        if (answer instanceof ResultOrError.Failure<T> refused) {
-            throw new NotLeaderOrFollowerException(refused.details().message());
-        }
-        return ((ResultOrError.Success<T>) answer).value();
+        return answer.orElseThrow(refusal -> new NotLeaderOrFollowerException(refusal.message()));
     }
 
     /** Returns the topics as they are now. Call this after {@link #becomeLeader}, when no offset can be added any more. */

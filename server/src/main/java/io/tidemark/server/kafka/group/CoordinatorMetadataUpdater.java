@@ -85,13 +85,13 @@ final class CoordinatorMetadataUpdater {
      * @param lookup may use the topic cache
      */
     Optional<Topic> find(Supplier<ResultOrError<Topic>> lookup) {
-        Optional<Topic> found = value(lookup.get());
+        Optional<Topic> found = lookup.get().toOptional();
         if (found.isEmpty() || known.containsKey(found.get().id())) {
             return found;
         }
         refresh();
         // If the topic is still unknown, it came from a stale cache, which the reload has corrected.
-        return known.containsKey(found.get().id()) ? found : value(lookup.get());
+        return known.containsKey(found.get().id()) ? found : lookup.get().toOptional();
     }
 
     /**
@@ -104,11 +104,7 @@ final class CoordinatorMetadataUpdater {
         known.values().forEach(topic -> byName.put(topic.name().value(), Optional.of(topic)));
         // A listing can miss a topic while others are created or deleted.
         return name -> byName.computeIfAbsent(
-                name, missing -> value(TopicName.parse(missing).then(topics::describe)));
-    }
-
-    private static Optional<Topic> value(ResultOrError<Topic> found) {
-        return found instanceof ResultOrError.Success<Topic> success ? Optional.of(success.value()) : Optional.empty();
+                name, missing -> TopicName.parse(missing).then(topics::describe).toOptional());
     }
 
     /**
@@ -173,7 +169,7 @@ final class CoordinatorMetadataUpdater {
         ResultOrError<Topic> now = topics.describe(topic.name());
         return now instanceof ResultOrError.Success<Topic> success
                 ? !success.value().id().equals(topic.id())
-                : ((ResultOrError.Failure<Topic>) now).details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+                : now.hasError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     private static void add(MetadataDelta delta, Topic topic, int partitionsBefore) {

@@ -196,10 +196,10 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     "This server has no consumer groups. Start it with --advertise to enable them.");
         }
         if (running.isEmpty()) {
-            ResultOrError<Topic> topic = tidemark.topics().describe(CoordinatorPartitionState.TOPIC);
-            int partitions = topic instanceof ResultOrError.Success<Topic> success
-                    ? success.value().partitionCount()
-                    : config.offsetsTopicPartitions();
+            int partitions = tidemark.topics()
+                    .describe(CoordinatorPartitionState.TOPIC)
+                    .map(Topic::partitionCount)
+                    .orElseGet(missing -> config.offsetsTopicPartitions());
             GroupCoordinator service = create();
             CoordinatorMetadataUpdater topicUpdater =
                     new CoordinatorMetadataUpdater(tidemark.topics(), service, environment::nanoTime);
@@ -252,15 +252,10 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                 Optional.of(config.offsetsTopicPartitions()),
                 Map.of("cleanup.policy", "compact", "segment.ms", "3600000"));
         ResultOrError<Topic> created = tidemark.topics().createInternal(wanted);
-        boolean isTaken = created instanceof ResultOrError.Failure<Topic> refused
-                && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
-        if (isTaken) {
+        if (created.hasError(KafkaError.TOPIC_ALREADY_EXISTS)) {
             created = tidemark.topics().describe(CoordinatorPartitionState.TOPIC);
         }
-        if (created instanceof ResultOrError.Failure<Topic> refused) {
-            throw new CoordinatorNotAvailableException(refused.details().message());
-        }
-        created.map(this::runElection);
+        runElection(created.orElseThrow(refusal -> new CoordinatorNotAvailableException(refusal.message())));
     }
 
     /**

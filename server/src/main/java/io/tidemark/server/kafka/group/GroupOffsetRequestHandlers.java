@@ -115,11 +115,11 @@ final class GroupOffsetRequestHandlers {
         return commitFilter
                 .answer(coordinator.service(), source.context(), data)
                 .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> commit(coordinator, data, source)))
+                        .orElseGet(() -> store(coordinator, data, source)))
                 .thenApply(committed -> response.merge(committed).build());
     }
 
-    private CompletableFuture<OffsetCommitResponseData> commit(
+    private CompletableFuture<OffsetCommitResponseData> store(
             RunningCoordinator coordinator, OffsetCommitRequestData data, ClientRequestContext source) {
         return coordinator
                 .service()
@@ -171,10 +171,9 @@ final class GroupOffsetRequestHandlers {
 
     /** Finds a topic by name from the cache. Returns empty for an unknown topic. */
     private Optional<Topic> topic(String name, List<Integer> partitions) {
-        return TopicName.parse(name).then(valid -> topics.find(valid, partitions))
-                        instanceof ResultOrError.Success<Topic> success
-                ? Optional.of(success.value())
-                : Optional.empty();
+        return TopicName.parse(name)
+                .then(valid -> topics.find(valid, partitions))
+                .toOptional();
     }
 
     /**
@@ -208,7 +207,7 @@ final class GroupOffsetRequestHandlers {
                                 / 2)
                         .sum());
         for (OffsetFetchRequestGroup group : requested) {
-            answers.add(fetch(coordinator, request, group, source)
+            answers.add(fetchGroup(coordinator, request, group, source)
                     .exceptionally(failure -> OffsetFetchResponse.groupError(
                             group,
                             fetchError(
@@ -251,7 +250,7 @@ final class GroupOffsetRequestHandlers {
         return distinct;
     }
 
-    private CompletableFuture<OffsetFetchResponseGroup> fetch(
+    private CompletableFuture<OffsetFetchResponseGroup> fetchGroup(
             RunningCoordinator coordinator,
             OffsetFetchRequest request,
             OffsetFetchRequestGroup group,

@@ -20,31 +20,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
-import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
-import org.apache.kafka.common.requests.DeleteGroupsRequest;
-import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
-import org.apache.kafka.common.requests.DescribeGroupsRequest;
-import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.HeartbeatResponse;
 import org.apache.kafka.common.requests.JoinGroupRequest;
 import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.requests.LeaveGroupRequest;
 import org.apache.kafka.common.requests.LeaveGroupResponse;
-import org.apache.kafka.common.requests.ListGroupsRequest;
-import org.apache.kafka.common.requests.OffsetCommitRequest;
-import org.apache.kafka.common.requests.OffsetDeleteRequest;
-import org.apache.kafka.common.requests.OffsetFetchRequest;
-import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
-import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
-import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
-import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.SyncGroupResponse;
-import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.utils.BufferSupplier;
 
 /** Passes the requests that concern consumer groups to Kafka's group coordinator. */
@@ -74,11 +59,10 @@ public final class GroupRequestForwarder {
                 RunningCoordinator coordinator, R request, ClientRequestContext source);
     }
 
-    private <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, GroupHandler<R> call) {
+    private <R extends AbstractRequest> void add(ApiKeys api, GroupHandler<R> call) {
         served.add(
                 api,
-                type,
-                (request, source) -> CompletableFuture.supplyAsync(groups::coordinator, workers)
+                (R request, ClientRequestContext source) -> CompletableFuture.supplyAsync(groups::coordinator, workers)
                         .thenComposeAsync(
                                 coordinator -> {
                                     coordinator.topicUpdater().use();
@@ -104,17 +88,16 @@ public final class GroupRequestForwarder {
         addMembership(tidemark.topics());
         addAdministration(tidemark);
         GroupOffsetRequestHandlers offsets = new GroupOffsetRequestHandlers(tidemark.topics(), groups, commitFilter);
-        add(ApiKeys.OFFSET_COMMIT, OffsetCommitRequest.class, offsets::commit);
-        add(ApiKeys.OFFSET_FETCH, OffsetFetchRequest.class, offsets::fetch);
-        add(ApiKeys.OFFSET_DELETE, OffsetDeleteRequest.class, offsets::delete);
-        add(ApiKeys.TXN_OFFSET_COMMIT, TxnOffsetCommitRequest.class, new TxnOffsetCommitApi(tidemark, groups)::commit);
+        add(ApiKeys.OFFSET_COMMIT, offsets::commit);
+        add(ApiKeys.OFFSET_FETCH, offsets::fetch);
+        add(ApiKeys.OFFSET_DELETE, offsets::delete);
+        add(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitApi(tidemark, groups)::commit);
     }
 
     private void addMembership(TopicAdmin topics) {
         add(
                 ApiKeys.JOIN_GROUP,
-                JoinGroupRequest.class,
-                (coordinator, request, source) -> admission
+                (RunningCoordinator coordinator, JoinGroupRequest request, ClientRequestContext source) -> admission
                         .join(
                                 coordinator,
                                 request.data(),
@@ -126,59 +109,64 @@ public final class GroupRequestForwarder {
                                                 withDistinctProtocols(request.data()),
                                                 BufferSupplier.NO_CACHING))
                         .thenApply(data -> new JoinGroupResponse(data, request.version())));
-        add(ApiKeys.SYNC_GROUP, SyncGroupRequest.class, (coordinator, request, source) -> {
-            if (!request.areMandatoryProtocolTypeAndNamePresent()) {
-                throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
-            }
-            return admission
-                    .sync(
-                            coordinator,
-                            request.data(),
-                            () -> coordinator
-                                    .service()
-                                    .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
-                    .thenApply(SyncGroupResponse::new);
-        });
+        add(
+                ApiKeys.SYNC_GROUP,
+                (RunningCoordinator coordinator, SyncGroupRequest request, ClientRequestContext source) -> {
+                    if (!request.areMandatoryProtocolTypeAndNamePresent()) {
+                        throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
+                    }
+                    return admission
+                            .sync(
+                                    coordinator,
+                                    request.data(),
+                                    () -> coordinator
+                                            .service()
+                                            .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
+                            .thenApply(SyncGroupResponse::new);
+                });
         add(
                 ApiKeys.HEARTBEAT,
-                HeartbeatRequest.class,
-                (coordinator, request, source) -> coordinator
+                (RunningCoordinator coordinator, HeartbeatRequest request, ClientRequestContext source) -> coordinator
                         .service()
                         .heartbeat(source.context(), request.data())
                         .thenApply(HeartbeatResponse::new));
         add(
                 ApiKeys.LEAVE_GROUP,
-                LeaveGroupRequest.class,
-                (coordinator, request, source) -> coordinator
+                (RunningCoordinator coordinator, LeaveGroupRequest request, ClientRequestContext source) -> coordinator
                         .service()
                         .leaveGroup(source.context(), request.normalizedData())
                         .thenApply(data -> new LeaveGroupResponse(data, request.version())));
-        add(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ConsumerGroupHeartbeatRequest.class, (coordinator, request, source) -> {
-            source.entries()
-                    .requireTopics(Objects.requireNonNullElse(request.data().subscribedTopicNames(), List.of()));
-            groups.groupConfigs()
-                    .prepareHeartbeat(request.data().groupId(), request.data().memberEpoch());
-            commitFilter.heartbeat(request.data().memberId());
-            if (request.data().memberEpoch() == 0) {
-                // Refresh the topic metadata: the joining member may subscribe to a topic that was just created.
-                coordinator.topicUpdater().refresh();
-            }
-            return admission
-                    .heartbeat(
-                            coordinator,
-                            request.data(),
-                            source.context().clientId(),
-                            () -> coordinator.service().consumerGroupHeartbeat(source.context(), request.data()))
-                    .thenApply(ConsumerGroupHeartbeatResponse::new);
-        });
+        add(
+                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                (RunningCoordinator coordinator,
+                        ConsumerGroupHeartbeatRequest request,
+                        ClientRequestContext source) -> {
+                    source.entries()
+                            .requireTopics(
+                                    Objects.requireNonNullElse(request.data().subscribedTopicNames(), List.of()));
+                    groups.groupConfigs()
+                            .prepareHeartbeat(
+                                    request.data().groupId(), request.data().memberEpoch());
+                    commitFilter.heartbeat(request.data().memberId());
+                    if (request.data().memberEpoch() == 0) {
+                        // Refresh the topic metadata: the joining member may subscribe to a topic that was just
+                        // created.
+                        coordinator.topicUpdater().refresh();
+                    }
+                    return admission
+                            .heartbeat(
+                                    coordinator,
+                                    request.data(),
+                                    source.context().clientId(),
+                                    () -> coordinator
+                                            .service()
+                                            .consumerGroupHeartbeat(source.context(), request.data()))
+                            .thenApply(ConsumerGroupHeartbeatResponse::new);
+                });
         add(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                StreamsGroupHeartbeatRequest.class,
                 new StreamsGroupHeartbeatApi(topics, groups.groupConfigs(), admission, workers)::answer);
-        add(
-                ApiKeys.SHARE_GROUP_HEARTBEAT,
-                ShareGroupHeartbeatRequest.class,
-                new ShareGroupHeartbeatApi(groups.groupConfigs(), admission)::answer);
+        add(ApiKeys.SHARE_GROUP_HEARTBEAT, new ShareGroupHeartbeatApi(groups.groupConfigs(), admission)::answer);
     }
 
     /** Kafka's coordinator counts a repeated protocol as that of another member. The group could then never choose one. */
@@ -192,19 +180,17 @@ public final class GroupRequestForwarder {
         QueueAdmin queues = tidemark.queues().admin();
         ShareGroups shareGroups = new ShareGroups(groups, tidemark.groups(), queues, workers);
         GroupAdminRequestHandlers admin = new GroupAdminRequestHandlers(groups, shareGroups);
-        add(ApiKeys.LIST_GROUPS, ListGroupsRequest.class, admin::list);
-        add(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequest.class, admin::describeClassic);
-        add(ApiKeys.CONSUMER_GROUP_DESCRIBE, ConsumerGroupDescribeRequest.class, admin::describeConsumer);
-        add(ApiKeys.STREAMS_GROUP_DESCRIBE, StreamsGroupDescribeRequest.class, admin::describeStreams);
-        add(ApiKeys.SHARE_GROUP_DESCRIBE, ShareGroupDescribeRequest.class, admin::describeShare);
-        add(ApiKeys.DELETE_GROUPS, DeleteGroupsRequest.class, admin::delete);
+        add(ApiKeys.LIST_GROUPS, admin::list);
+        add(ApiKeys.DESCRIBE_GROUPS, admin::describeClassic);
+        add(ApiKeys.CONSUMER_GROUP_DESCRIBE, admin::describeConsumer);
+        add(ApiKeys.STREAMS_GROUP_DESCRIBE, admin::describeStreams);
+        add(ApiKeys.SHARE_GROUP_DESCRIBE, admin::describeShare);
+        add(ApiKeys.DELETE_GROUPS, admin::delete);
 
         ShareOffsetChangeHandlers changes = new ShareOffsetChangeHandlers(tidemark, shareGroups, workers);
-        add(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, AlterShareGroupOffsetsRequest.class, changes::alter);
-        add(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, DeleteShareGroupOffsetsRequest.class, changes::delete);
+        add(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, changes::alter);
+        add(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, changes::delete);
         served.addBlocking(
-                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                DescribeShareGroupOffsetsRequest.class,
-                new DescribeShareGroupOffsetsApi(shareGroups, queues)::answer);
+                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, new DescribeShareGroupOffsetsApi(shareGroups, queues)::answer);
     }
 }

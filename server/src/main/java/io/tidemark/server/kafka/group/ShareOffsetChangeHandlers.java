@@ -70,7 +70,7 @@ final class ShareOffsetChangeHandlers {
                         group -> refusal(group)
                                 .filter(error -> !ShareGroups.isUnused(group))
                                 .map(error -> refused(request, error))
-                                .orElseGet(() -> alter(request, source)),
+                                .orElseGet(() -> alterOffsets(request, source)),
                         workers);
     }
 
@@ -96,7 +96,7 @@ final class ShareOffsetChangeHandlers {
         return group.members().isEmpty() ? Optional.empty() : Optional.of(new ApiError(Errors.NON_EMPTY_GROUP));
     }
 
-    private AbstractResponse alter(AlterShareGroupOffsetsRequest request, ClientRequestContext source) {
+    private AbstractResponse alterOffsets(AlterShareGroupOffsetsRequest request, ClientRequestContext source) {
         Map<String, Map<Integer, Long>> wanted = new LinkedHashMap<>();
         request.data()
                 .topics()
@@ -176,11 +176,11 @@ final class ShareOffsetChangeHandlers {
                 .thenApplyAsync(
                         group -> refusal(group)
                                 .map(error -> refused(request, error))
-                                .orElseGet(() -> delete(request, source)),
+                                .orElseGet(() -> deleteQueues(request, source)),
                         workers);
     }
 
-    private AbstractResponse delete(DeleteShareGroupOffsetsRequest request, ClientRequestContext source) {
+    private AbstractResponse deleteQueues(DeleteShareGroupOffsetsRequest request, ClientRequestContext source) {
         String groupId = request.data().groupId();
         Map<String, QueueName> existing = new HashMap<>();
         groups.queuesOf(List.of(groupId), source.responseSize())
@@ -195,7 +195,7 @@ final class ShareOffsetChangeHandlers {
             DeleteShareGroupOffsetsResponseTopic answer = new DeleteShareGroupOffsetsResponseTopic().setTopicName(name);
             ApiError error = source.entries()
                     .check(TOPIC, name)
-                    .or(() -> Optional.ofNullable(existing.get(name)).map(queue -> delete(queue, answer)))
+                    .or(() -> Optional.ofNullable(existing.get(name)).map(queue -> deleteQueue(queue, answer)))
                     .orElse(NO_QUEUE);
             if (error.is(Errors.COORDINATOR_NOT_AVAILABLE)) {
                 return refused(request, error);
@@ -205,7 +205,7 @@ final class ShareOffsetChangeHandlers {
         return new DeleteShareGroupOffsetsResponse(response);
     }
 
-    private ApiError delete(QueueName queue, DeleteShareGroupOffsetsResponseTopic answer) {
+    private ApiError deleteQueue(QueueName queue, DeleteShareGroupOffsetsResponseTopic answer) {
         ApiError error = ShareGroups.errorOf(tidemark.topics()
                 .describe(queue.topic())
                 .then(topic ->

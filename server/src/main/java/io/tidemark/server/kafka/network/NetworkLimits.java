@@ -31,11 +31,6 @@ public record NetworkLimits(
     /** The memory of a connection with TLS at worst: three buffers of 16 KiB, the keys, and an unfinished login. */
     static final int BYTES_PER_TLS_CONNECTION = 96 << 10;
 
-    public NetworkLimits(
-            int maxRequestBytes, long maxReceivedBytes, int maxConnections, Duration maxStall, Duration maxIdle) {
-        this(maxRequestBytes, maxReceivedBytes, maxConnections, maxStall, maxIdle, DEFAULT.heap());
-    }
-
     /** Returns the limits for a heap, with no more connections than it has room for. */
     public static NetworkLimits of(ServerHeap heap) {
         long connections =

@@ -31,26 +31,18 @@ public final class RequestHandlerRegistry {
     private final Executor workers;
     private final BooleanSupplier isHeartbeatOverdue;
     private final Function<RequestContext, Permissions> permissions;
-    private final Map<ApiKeys, RegisteredHandler<?>> served = new EnumMap<>(ApiKeys.class);
+    private final Map<ApiKeys, RegisteredHandler> served = new EnumMap<>(ApiKeys.class);
     private Consumer<String> onDisconnect = connectionId -> {};
 
-    private record RegisteredHandler<R extends AbstractRequest>(
-            ApiVersion versions, PermissionRule rule, Class<R> type, RequestHandler<R> handler) {
+    private record RegisteredHandler(
+            ApiVersion versions, PermissionRule rule, RequestHandler<AbstractRequest> handler) {
         CompletableFuture<KafkaReply> handle(AbstractRequest request, ClientRequestContext source) {
             try {
                 rule.check(request, source.permissions());
             } catch (AuthorizationException denial) {
                 return CompletableFuture.completedFuture(denied(request, denial));
             }
-            return handler.handle(type.cast(request), source);
-        }
-
-        RegisteredHandler<AbstractRequest> decorated(UnaryOperator<RequestHandler<AbstractRequest>> decorator) {
-            return new RegisteredHandler<>(
-                    versions,
-                    rule,
-                    AbstractRequest.class,
-                    decorator.apply((request, source) -> handler.handle(type.cast(request), source)));
+            return handler.handle(request, source);
         }
     }
 
@@ -71,19 +63,19 @@ public final class RequestHandlerRegistry {
     }
 
     /** Registers a non-blocking handler for all versions of an API key. */
-    public <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, RequestHandler<R> handler) {
+    @SuppressWarnings("unchecked") // the API key decides the class of the request
+    public <R extends AbstractRequest> void add(ApiKeys api, RequestHandler<R> handler) {
         ApiVersion versions = api.toApiVersionForApiResponse(false, ListenerType.BROKER)
                 .orElseThrow(() -> new IllegalArgumentException(api + " is not a broker API"));
-        served.put(api, new RegisteredHandler<>(versions, RequestPermissions.of(api), type, handler));
+        served.put(api, new RegisteredHandler(versions, RequestPermissions.of(api), (RequestHandler<AbstractRequest>)
+                handler));
     }
 
     /** Registers a blocking handler for all versions of an API key. The handler runs on a worker thread. */
-    public <R extends AbstractRequest> void addBlocking(
-            ApiKeys api, Class<R> type, RequestHandler.Blocking<R> handler) {
+    public <R extends AbstractRequest> void addBlocking(ApiKeys api, RequestHandler.Blocking<R> handler) {
         add(
                 api,
-                type,
-                (request, source) ->
+                (R request, ClientRequestContext source) ->
                         CompletableFuture.supplyAsync(() -> KafkaReply.of(handler.answer(request, source)), workers));
     }
 
@@ -93,9 +85,8 @@ public final class RequestHandlerRegistry {
      *
      * @param handler must check {@link ClientRequestContext#transactionDeadline} before each write
      */
-    public <R extends AbstractRequest> void addTransactional(
-            ApiKeys api, Class<R> type, RequestHandler.Blocking<R> handler) {
-        addBlocking(api, type, (request, source) -> {
+    public <R extends AbstractRequest> void addTransactional(ApiKeys api, RequestHandler.Blocking<R> handler) {
+        addBlocking(api, (R request, ClientRequestContext source) -> {
             source.checkMayChangeTransaction();
             return handler.answer(request, source);
         });
@@ -103,7 +94,10 @@ public final class RequestHandlerRegistry {
 
     /** Replaces the handler of an API key, if it has one. The permissions are checked before the new handler runs. */
     public void decorate(ApiKeys api, UnaryOperator<RequestHandler<AbstractRequest>> decorator) {
-        served.computeIfPresent(api, (key, registered) -> registered.decorated(decorator));
+        served.computeIfPresent(
+                api,
+                (key, registered) -> new RegisteredHandler(
+                        registered.versions(), registered.rule(), decorator.apply(registered.handler())));
     }
 
     /** Sets what gets the id of each closed connection, after its last request has finished. It must not block. */
@@ -117,7 +111,7 @@ public final class RequestHandlerRegistry {
 
     /** Sets the highest supported version of an API key. The key must already have a handler. */
     public void limit(ApiKeys api, int maxVersion) {
-        RegisteredHandler<?> limited = Optional.ofNullable(served.get(api)).orElseThrow();
+        RegisteredHandler limited = Optional.ofNullable(served.get(api)).orElseThrow();
         limited.versions().setMaxVersion((short) maxVersion);
     }
 
@@ -138,7 +132,7 @@ public final class RequestHandlerRegistry {
             ResponseSize size,
             RequestThrottle throttle,
             BooleanSupplier isOpen) {
-        RegisteredHandler<?> found = served.get(request.apiKey());
+        RegisteredHandler found = served.get(request.apiKey());
         if (found == null || request.version() > found.versions().maxVersion()) {
             return CompletableFuture.completedFuture(notServed(request));
         }

@@ -58,11 +58,8 @@ public final class DeleteRecordsApi {
 
     private static DeleteRecordsPartitionResult result(int partition, ResultOrError<Long> answer) {
         DeleteRecordsPartitionResult result = new DeleteRecordsPartitionResult().setPartitionIndex(partition);
-        if (answer instanceof ResultOrError.Success<Long> logStart) {
-            return result.setLowWatermark(logStart.value());
-        }
-        return result.setLowWatermark(-1)
-                .setErrorCode(
-                        ((ResultOrError.Failure<Long>) answer).details().error().code());
+        return answer.map(result::setLowWatermark)
+                .orElseGet(refusal ->
+                        result.setLowWatermark(-1).setErrorCode(refusal.error().code()));
     }
 }

@@ -41,7 +41,7 @@ public final class DescribeProducersApi {
             ResultOrError<TopicName> name = source.entries().topic(topic.name());
             for (int partition : topic.partitionIndexes()) {
                 if (seen.add(Map.entry(topic.name(), partition))) {
-                    answered.partitions().add(answer(name, partition, source));
+                    answered.partitions().add(describe(name, partition, source));
                 }
             }
             response.topics().add(answered);
@@ -49,7 +49,7 @@ public final class DescribeProducersApi {
         return new DescribeProducersResponse(response);
     }
 
-    private PartitionResponse answer(ResultOrError<TopicName> topic, int partition, ClientRequestContext source) {
+    private PartitionResponse describe(ResultOrError<TopicName> topic, int partition, ClientRequestContext source) {
         PartitionResponse response = new PartitionResponse().setPartitionIndex(partition);
         ResultOrError<List<ActiveProducer>> producers =
                 topic.then(name -> tidemark.producers(new TopicPartition(name, partition)));

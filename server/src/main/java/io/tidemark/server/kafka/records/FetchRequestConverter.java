@@ -121,9 +121,7 @@ final class FetchRequestConverter {
                     ? ResultOrError.of(answer)
                     : permissions.deniedTopic();
         });
-        return result instanceof ResultOrError.Failure<FetchResult> refused
-                ? new FailedFetch(refused.details())
-                : ((ResultOrError.Success<FetchResult>) result).value();
+        return result.orElseGet(FailedFetch::new);
     }
 
     private PartitionData fill(PartitionData data, long offset, FetchResult answer, IntFunction<ByteBuffer> buffers) {

@@ -36,13 +36,13 @@ public final class OffsetForLeaderEpochApi {
         for (OffsetForLeaderTopic topic : request.data().topics()) {
             OffsetForLeaderTopicResult answered = new OffsetForLeaderTopicResult().setTopic(topic.topic());
             ResultOrError<TopicName> name = source.entries().topic(topic.topic());
-            topic.partitions().forEach(partition -> answered.partitions().add(answer(name, partition)));
+            topic.partitions().forEach(partition -> answered.partitions().add(endOffset(name, partition)));
             response.topics().add(answered);
         }
         return new OffsetsForLeaderEpochResponse(response);
     }
 
-    private EpochEndOffset answer(ResultOrError<TopicName> topic, OffsetForLeaderPartition partition) {
+    private EpochEndOffset endOffset(ResultOrError<TopicName> topic, OffsetForLeaderPartition partition) {
         EpochEndOffset answer = new EpochEndOffset().setPartition(partition.partition());
         ResultOrError<PartitionOffsetsAndSize> status =
                 topic.then(name -> tidemark.status(List.of(new TopicPartition(name, partition.partition())))

@@ -114,7 +114,9 @@ final class ThrottledTableTest {
                 .toList();
         sequence += created.size();
         answers.add(writer.produce(
-                        new Sender("a", Optional.empty(), true), 0, () -> new ProduceRequest(Optional.empty(), batches))
+                        new Sender("a", Optional.empty(), true, false, false, cause -> {}),
+                        0,
+                        () -> new ProduceRequest(Optional.empty(), batches))
                 .thenAccept(results -> {
                     results.forEach(TopicEnvironment::value);
                     created.forEach(at -> waits.add(time.elapsed().minus(at)));

@@ -47,11 +47,11 @@ final class ConnectionRequestQueueTest {
     private RequestHandlerRegistry served() {
         RequestHandlerRegistry served =
                 new RequestHandlerRegistry(Runnable::run, () -> false, context -> Permissions.ALL);
-        served.add(ApiKeys.PRODUCE, ProduceRequest.class, (request, context) -> {
+        served.add(ApiKeys.PRODUCE, (ProduceRequest request, ClientRequestContext context) -> {
             context.throttle().set(throttleMs, true);
             return start();
         });
-        served.add(ApiKeys.METADATA, MetadataRequest.class, (request, context) -> start());
+        served.add(ApiKeys.METADATA, (MetadataRequest request, ClientRequestContext context) -> start());
         return served;
     }
 
@@ -136,7 +136,7 @@ final class ConnectionRequestQueueTest {
         List<MetadataRequest> handled = new ArrayList<>();
         RequestHandlerRegistry transactional =
                 new RequestHandlerRegistry(workers::add, () -> false, context -> Permissions.ALL);
-        transactional.addTransactional(ApiKeys.METADATA, MetadataRequest.class, (request, source) -> {
+        transactional.addTransactional(ApiKeys.METADATA, (MetadataRequest request, ClientRequestContext source) -> {
             handled.add(request);
             return new MetadataResponse(new MetadataResponseData(), VERSION);
         });
