@@ -6,10 +6,12 @@ import { quote, token, user } from './api.js';
 export const WITH_LOGIN = token ? ', with the --url and the login of this page' : '';
 
 /** @param query the parameters of a range, or `partition` and `offset` */
-export function readCommand(topic, { from, to, partition, offset, key, filters, decimal_mark: mark, search, ignore_case: ignoresCase, order }, format) {
+export function readCommand(topic, query, format) {
+  const { from, to, partition, offset, key, where, decimal_mark: mark, search, order } = query;
   // The port of `tidemark page` serves no commands.
-  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, filters, 'decimal-mark': mark, grep: search, format })
+  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, where, 'decimal-mark': mark, grep: search, format })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name}=${quote(String(value))}`);
-  return ['tidemark read', ...options, ignoresCase && '--ignore-case', order === 'newest' && '--newest', '--', quote(topic)].filter(Boolean).join(' ');
+  const flags = [query.ignore_case && '--ignore-case', query.where_ignore_case && '--where-ignore-case', order === 'newest' && '--newest'];
+  return ['tidemark read', ...options, ...flags, '--', quote(topic)].filter(Boolean).join(' ');
 }

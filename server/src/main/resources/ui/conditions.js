@@ -102,23 +102,17 @@ const unclear = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_SYNTAX.
   && `In the condition for ${nameOf(path)}, the value is ${value}. Write "and" between conditions, one of = != < <= > >= in each, `
   + 'and only double quotes around a value. If you mean this value, put it in double quotes.';
 
-/** Returns the parameters `key` and `filters` of a range. */
-export function parameters(conditions, ignoresCase) {
+/** Returns the parameters `key` and `where` of a range. Quotes leave the API no other way to read a name or a text. */
+export function parameters(conditions) {
   const key = conditions.find(isKey);
-  const alternatives = [[]];
-  for (const condition of conditions.filter((each) => each !== key)) {
-    if (condition.beginsAlternative) {
-      alternatives.push([]);
-    }
-    alternatives.at(-1).push(condition);
-  }
-  // The patterns are built as text, so that a number keeps its digits. Each has the one before it as its only alternative.
-  const patterns = alternatives.map((all) => all
-    .flatMap((condition) => allowedAmong(condition, all)
-      .map((list) => field(condition.path, `[${list.map((entry) => allowedEntry(entry, ignoresCase)).join(',')}]`)))
-    .reduce((rest, next) => `{${next}${rest ? `,"$or":[${rest}]` : ''}}`, undefined));
-  const pattern = patterns.length > 1 ? `{"$or":[${patterns.join(',')}]}` : patterns[0];
-  return { key: key && textOf(key.value), filters: pattern && `[${pattern}]` };
+  const isPlain = (text) => /^(?!(and|or)$)[\w.:-]+$/i.test(text);
+  const where = conditions.filter((each) => each !== key).map(({ path, operator, value, beginsAlternative }, i) => [
+    i === 0 ? '' : beginsAlternative ? ' or ' : ' and ',
+    isPlain(nameOf(path)) ? nameOf(path) : quoted(nameOf(path)),
+    operator,
+    isPlain(value) || !operand(value).startsWith('"') ? value : operand(value),
+  ].join('')).join('');
+  return { key: key && textOf(key.value), where: where || undefined };
 }
 
 /** Only the lists of `=` have plain texts. */
@@ -137,29 +131,6 @@ export const isOrdering = (operator) => /^[<>]/.test(operator);
 export function operand(value) {
   const literal = /^(true|false)$/i.test(value) ? value.toLowerCase() : value.replace(/(?<=^-?)\./, '0.');
   return LITERALS.includes(literal) || isAll(NUMBER, literal) ? literal : JSON.stringify(textOf(value));
-}
-
-/** Without quotes, `7` and `true` also stand for their text. */
-const meanings = (value) => [...new Set([operand(value), JSON.stringify(textOf(value))])];
-
-function allowed({ operator, value }) {
-  const compare = (operands) => `{"compare":[${operands.map((json) => `"${operator}",${json}`).join(',')}]}`;
-  if (operator !== '=') {
-    return [compare(operator === '!=' ? meanings(value) : [operand(value)])];
-  }
-  const exact = value === 'null' ? meanings(value) : [JSON.stringify(textOf(value))];
-  return equalsText({ operator, value }) ? exact : [compare([operand(value)]), ...exact];
-}
-
-/** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */
-function allowedAmong(condition, all) {
-  const { path, operator, value } = condition;
-  const opposite = all.filter((other) => other.path === path && /^(<=?>=?|>=?<=?)$/.test(operator + other.operator));
-  if (!opposite.length) {
-    return [allowed(condition)];
-  }
-  return opposite.filter(() => operator.startsWith('>'))
-    .map((upper) => [`{"compare":["${operator}",${operand(value)},"${upper.operator}",${operand(upper.value)}]}`]);
 }
 
 /** A name leads into the value, unless it begins with another part of the record. */

@@ -49,8 +49,8 @@ export class RecordTable {
   #chosen;
   #loaded;
 
-  /** @param search and `exports` are the parts that stand among the table's controls */
-  constructor(topic, go, search, exports) {
+  /** @param search with `exports` and `stats`, these are the parts that stand among the table's controls */
+  constructor(topic, go, search, exports, stats) {
     this.topic = topic;
     this.search = search;
     this.columns = new Columns(go);
@@ -76,11 +76,12 @@ export class RecordTable {
     this.more = button('', () => this.#reporting(() => this.#addPage()), { class: false, hidden: true });
     this.element = h('div', {},
       h('div', { class: 'toolbar' }, search.input, extrasButton('Options'),
-        h('div', { class: 'extra' }, search.ignoreCase, this.order, this.partition, this.offset, this.followButton)),
+        h('div', { class: 'extra' }, search.ignoreCase, this.order, this.partition, this.offset, this.followButton, stats.button)),
       search.hint,
       search.uncompared,
       this.hints,
       this.indexHint,
+      stats.element,
       exports.status,
       h('div', { class: 'above-records' }, this.status,
         h('div', { class: 'extra' }, exports.buttons, copyButton('Copy query as curl', () => this.command())), this.columns.button),

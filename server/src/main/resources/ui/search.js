@@ -3,7 +3,7 @@ import { button, checkbox, h, options, redraw } from './dom.js';
 import { number } from './format.js';
 
 const TYPING_PAUSE_MS = 250;
-const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5' };
+export const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5' };
 
 /** The search box of the records, with its switches. A line below it says what it has taken as conditions. */
 export class SearchBox {
@@ -101,4 +101,4 @@ export const addUncompared = (sum, more) => (sum && more ? { ...sum, count: sum.
 export const notCompared = (uncompared) => (uncompared ? ` (${number(uncompared.count)} more could not be compared)` : '');
 
 /** Returns whether parameters of a range select records by their content. */
-export const isSearch = ({ key, filters, search }) => [key, filters, search].some((part) => part !== undefined);
+export const isSearch = ({ key, where, search }) => [key, where, search].some((part) => part !== undefined);

@@ -9,6 +9,7 @@ import { lacking } from './rights.js';
 import { readScene } from './scene.js';
 import { SearchBox } from './search.js';
 import { loadConfigs, retention, settingsPanel } from './settings.js';
+import { statsPanel } from './stats.js';
 import { fillTablePanel } from './tables.js';
 import { Timeline } from './timeline.js';
 import { headline } from './topics.js';
@@ -44,7 +45,8 @@ export async function showTopic(main, isCurrent, topic, stays) {
     go({});
     return nextScene;
   });
-  const table = new RecordTable(topic, go, search, exports);
+  const stats = statsPanel(topic, go);
+  const table = new RecordTable(topic, go, search, exports, stats);
   const timeline = new Timeline(topic, go, (example) => search.showExample('timeline', example));
   // All above the tabs has its final height at once. Otherwise they would move under the pointer.
   timeline.element.hidden = scene.partitions.every((partition) => partition.high_watermark === partition.log_start_offset);
@@ -63,7 +65,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
     ['Settings', settings, reloadConfigs],
     configs ? ['Table', iceberg, () => fillTablePanel(iceberg, topic)] : ['Table', lacking('DESCRIBE_CONFIGS')],
   ]);
-  const parts = [tabs, partitions, ...(mayRead ? [search, exports, table, timeline] : [])];
+  const parts = [tabs, partitions, ...(mayRead ? [search, exports, stats, table, timeline] : [])];
 
   async function go(change, typedField) {
     if (isCurrent()) {

@@ -26,6 +26,10 @@ import { withinApi } from './times.js';
  * @property {boolean} [live]
  * @property {string} [order]
  * @property {string} [fields] the columns, as `read --fields` takes them
+ * @property {string} [stats] the result that the panel "Add up" shows. Without it, the panel is closed.
+ * @property {string} [of] the field of that result
+ * @property {string} [group_by]
+ * @property {string} [by] a unit of time
  * @property {string[]} [open] the opened records, each as `recordId` returns it
  *
  * @typedef {(change: View, typedField?: 'search' | 'day') => Promise<void>} Go
@@ -81,6 +85,10 @@ const PARAMETERS = {
   live: FLAG,
   order: oneOf('newest', 'time'),
   fields: TEXT,
+  stats: oneOf('count', 'sum', 'avg', 'min', 'max', 'last'),
+  of: TEXT,
+  group_by: TEXT,
+  by: oneOf('minute', 'hour', 'day', 'week', 'month', 'year'),
   open: { read: (text) => (/^\d{1,9}:\d{1,15}(,\d{1,9}:\d{1,15})*$/.test(text) ? text.split(',') : undefined), write: String },
 };
 
@@ -89,7 +97,7 @@ const FILTER = ['search', 'ignore_case', 'only_text', 'decimal_mark', 'partition
 /** @type {Array<keyof View>} */
 const SELECTION = [...FILTER, 'from', 'to', 'offset', 'live'];
 /** @type {Array<keyof View>} */
-const LOOK = ['fields', 'open'];
+const LOOK = ['fields', 'open', 'stats', 'of', 'group_by', 'by'];
 
 /**
  * An offset and the live view each select records in their own way, so they do not go with these fields.

@@ -1,0 +1,204 @@
+// @ts-check
+
+/** The panel that adds up the records of the present search. It reads one chain of pages, and claims no total before the last. */
+
+import { nameOf, quoted } from './conditions.js';
+import { button, h, numeric, options, redraw, table, textInput } from './dom.js';
+import { count, day, moment, month, number, offsetNearChange, year, ZONE } from './format.js';
+import { chartOf } from './lines.js';
+import { rangePages } from './reader.js';
+import { sample } from './sample.js';
+import { addUncompared, MARKS } from './search.js';
+import { merged, resultOf } from './totals.js';
+
+/**
+ * @import {Part, Scene} from './scene.js'
+ * @import {Group} from './totals.js'
+ * @import {Go, View} from './view.js'
+ */
+
+const MAX_GROUPS = 100_000;
+const ROWS = 20;
+const LINES = 6;
+
+/** After this many requests, the user decides whether the question goes on. */
+const MAX_REQUESTS = 5;
+
+/** @type {Record<string, string>} */
+const RESULTS = { count: 'Count', sum: 'Sum of', avg: 'Average of', min: 'Minimum of', max: 'Maximum of', last: 'Last value of' };
+
+/** @type {(time: number) => string} */
+const clock = (time) => moment(time) + offsetNearChange(time);
+
+/** @type {Record<string, {unitMs: number, label: (time: number) => string}>} */
+const UNITS = {
+  minute: { unitMs: 6e4, label: clock },
+  hour: { unitMs: 36e5, label: clock },
+  day: { unitMs: 864e5, label: day },
+  week: { unitMs: 7 * 864e5, label: day },
+  month: { unitMs: 31 * 864e5, label: month },
+  year: { unitMs: 366 * 864e5, label: year },
+};
+
+/** @type {(view: View) => string} */
+const titleOf = ({ stats = 'count', of }) => (stats === 'count' ? 'Records' : `${RESULTS[stats]} ${of}`);
+
+/** @type {(name: string | null) => Node | string} */
+const shownName = (name) => name || h('span', { class: 'quiet' }, name === null ? '(missing)' : '(empty)');
+
+/** @type {(topic: string, go: Go) => Part & {element: HTMLElement, button: HTMLElement}} */
+export function statsPanel(topic, go) {
+  /** @type {(name: keyof View, label: string) => object} */
+  const sets = (name, label) => ({ 'aria-label': label, change: (/** @type {any} */ { target }) => go({ [name]: target.value.trim() || undefined }) });
+  const units = Object.fromEntries(Object.keys(UNITS).map((unit) => [unit, `By ${unit}`]));
+  const controls = {
+    stats: h('select', sets('stats', 'Result'), options(RESULTS)),
+    of: textInput({ ...sets('of', 'Field'), placeholder: 'Field', list: 'stats-fields' }),
+    group_by: textInput({ ...sets('group_by', 'Group by'), placeholder: 'Field of the groups', list: 'stats-fields' }),
+    by: h('select', sets('by', 'Unit of time'), options({ '': 'Whole time', ...units })),
+    decimal_mark: h('select', sets('decimal_mark', 'Decimal mark of the sums'), options(MARKS)),
+  };
+  const [fields, status, answer] = [h('datalist', { id: 'stats-fields' }), h('p', { class: 'caption', 'aria-live': 'polite' }), h('div')];
+  const element = h('section', { class: 'stats', 'aria-label': 'Add up' },
+    h('div', { class: 'toolbar' }, h('div', {}, controls.stats, controls.of), h('div', {}, 'for each', controls.group_by), controls.by, controls.decimal_mark, fields),
+    status, answer);
+  const toggle = button('Add up', () => go(element.hidden ? { stats: 'count' } : { stats: undefined, of: undefined, group_by: undefined, by: undefined }), undefined);
+  let asking = new AbortController();
+  /** @type {View} */
+  let chosen = {};
+  let loaded = '';
+
+  /** @type {(problem: unknown, ...more: unknown[]) => void} */
+  function say(problem, ...more) {
+    status.classList.toggle('problem', Boolean(problem));
+    redraw(status, problem, more);
+  }
+
+  /** @type {(scene: Scene, signal: AbortSignal) => Promise<void>} */
+  async function ask({ view, range }, signal) {
+    const { stats = 'count', of, group_by: groupBy, by } = view;
+    const question = { by, zone: by && ZONE, group_by: groupBy && [groupBy], [stats === 'last' ? 'last' : 'numbers']: stats === 'count' ? [] : [of] };
+    /** @type {Map<string, Group>} */
+    const groups = new Map();
+    let [requests, missing, isHeldBack] = [0, 0, false];
+    let uncompared;
+    for await (const page of rangePages(topic, { ...range, isolation_level: 'read_committed', decimal_mark: view.decimal_mark, stats: question }, signal, undefined)) {
+      signal.throwIfAborted();
+      if (page.uncompared?.needs_decimal_mark) {
+        controls.decimal_mark.hidden = false;
+        throw new Error(`What ${quoted(page.uncompared.example.value)} in ${nameOf(page.uncompared.example.field)} means depends on the decimal mark. Choose one.`);
+      }
+      for (const part of page.groups) {
+        const key = JSON.stringify([part.time, part.group]);
+        groups.set(key, merged(groups.get(key), part));
+      }
+      if (groups.size > MAX_GROUPS) {
+        throw new Error(`There are more than ${number(MAX_GROUPS)} groups. Choose a larger unit of time, another field or fewer records.`);
+      }
+      uncompared = addUncompared(uncompared, page.uncompared);
+      missing += [...page.lost ?? [], ...page.too_large ?? []].reduce((sum, each) => sum + each.to_offset - each.from_offset, 0);
+      isHeldBack ||= page.held_back?.some((/** @type {any} */ held) => held.may_be_in_range);
+      const all = [...groups.values()];
+      const counted = `${count(all.reduce((sum, group) => sum + group.count, 0), 'committed record')} in ${count(all.length, 'group')}`;
+      const problems = [
+        page.next_page_token && `Incomplete: ${counted} so far. `,
+        missing > 0 && `Incomplete: ${count(missing, 'offset')} left out, as deleted meanwhile or too large. `,
+        isHeldBack && 'An open transaction holds back later records. ',
+        uncompared && `${count(uncompared.count, 'record')} with a value that could not be added or compared, such as ${quoted(uncompared.example.value)} in ${nameOf(uncompared.example.field)}. `,
+      ].filter(Boolean).join('');
+      say(problems, !page.next_page_token && h('span', { class: 'quiet' }, `${counted}.`));
+      redraw(answer, all.length > 0 && answerOf(all, view));
+      if (page.next_page_token && ++requests % MAX_REQUESTS === 0) {
+        await new Promise((resolve) => {
+          status.append('The command tidemark stats is much faster. ', button('Add up further', resolve, undefined));
+        });
+        say(problems);
+      }
+    }
+  }
+
+  return {
+    element,
+    button: toggle,
+    prepare(view) {
+      element.hidden = !view.stats;
+      toggle.ariaPressed = String(!element.hidden);
+      for (const [name, control] of /** @type {Array<[keyof View, any]>} */ (Object.entries(controls))) {
+        // The user may have typed more than the view has yet.
+        control.value = view[name] === chosen[name] ? control.value : view[name] ?? '';
+      }
+      controls.of.hidden = view.stats === 'count';
+      chosen = view;
+    },
+    async load(scene) {
+      const { view, range, stamp, reading } = scene;
+      const obstacle = reading.refusal ? 'Correct the search first.'
+        : view.live || view.offset !== undefined ? 'To add up records, leave the live view or the offset.'
+          : view.stats !== 'count' && !view.of && 'Choose a field.';
+      const wanted = JSON.stringify([range, stamp, obstacle, Object.keys(controls).map((name) => view[/** @type {keyof View} */ (name)])]);
+      if (wanted === loaded) {
+        return;
+      }
+      loaded = wanted;
+      asking.abort();
+      const { signal } = (asking = new AbortController());
+      controls.decimal_mark.hidden = !view.decimal_mark;
+      redraw(answer);
+      say(undefined, obstacle || 'Adding up…');
+      if (view.stats && !fields.childElementCount) {
+        sample(topic, {}, signal).then((found) => redraw(fields, [...found.fields.keys()].map((path) => h('option', { value: nameOf(path) }))), () => {});
+      }
+      if (view.stats && !obstacle) {
+        ask(scene, signal).catch((error) => {
+          if (!signal.aborted) {
+            loaded = '';
+            redraw(answer);
+            say(error.message);
+          }
+        });
+      }
+    },
+    close: () => asking.abort(),
+  };
+}
+
+/**
+ * Returns the lines and the table. The rows go by time, and then from the largest result down.
+ *
+ * @type {(groups: Group[], view: View) => unknown[]}
+ */
+function answerOf(groups, view) {
+  const { stats = 'count', group_by: groupBy, by } = view;
+  const unit = by ? UNITS[by] : undefined;
+  const rows = groups.map((group) => {
+    const text = resultOf(group, stats);
+    return { ...group, text, value: /^-?\d+(\.\d+)?(e[-+]?\d+)?$/i.test(text ?? '') ? Number(text) : NaN };
+  }).sort((a, b) => (a.time ?? -1) - (b.time ?? -1) || Number(isNaN(a.value)) - Number(isNaN(b.value)) || b.value - a.value
+    || String(a.group).localeCompare(String(b.group)));
+
+  /** @type {Map<string | null, {size: number, points: Array<[number, number]>}>} */
+  const lines = new Map();
+  for (const { time, group: [name], count: size, value } of rows) {
+    if (time !== undefined && Number.isFinite(value)) {
+      const line = lines.get(name) ?? { size: 0, points: [] };
+      lines.set(name, line);
+      line.size += size;
+      line.points.push([time, value]);
+    }
+  }
+  const largest = [...lines].sort(([, a], [, b]) => b.size - a.size).slice(0, LINES);
+
+  const columns = [unit && 'Time', groupBy, stats !== 'count' && numeric(titleOf(view)), numeric('Records')];
+  const list = h('div');
+  /** @type {(shown: number) => void} */
+  const show = (shown) => redraw(list,
+    h('div', { class: 'scroller' }, table(columns.filter(Boolean), rows.slice(0, shown).map((row) =>
+      [row.time === undefined ? shownName(null) : unit?.label(row.time), shownName(row.group[0]), row.text, number(row.count)].filter((_, i) => columns[i])), 'figures')),
+    rows.length > shown && h('p', {}, button(`More rows (${number(rows.length - shown)})`, () => show(5 * shown), undefined)));
+  show(ROWS);
+  return [
+    unit && lines.size > 0 && chartOf(largest.map(([name, { points }]) => ({ name: groupBy ? shownName(name) : '', points })), { ...unit, title: `${titleOf(view)} by ${by}` }),
+    lines.size > LINES && h('p', { class: 'caption' }, `The lines show the ${LINES} of ${number(lines.size)} values of ${groupBy} that have the most records.`),
+    list,
+  ];
+}
