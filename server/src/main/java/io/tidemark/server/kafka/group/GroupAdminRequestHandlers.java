@@ -10,6 +10,8 @@ import io.tidemark.server.kafka.permission.EntryPermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -52,6 +54,22 @@ final class GroupAdminRequestHandlers {
                     .distinct()
                     .forEach(id -> (permissions.allows(GROUP, id) ? groups.allowed : groups.denied).add(id));
             return groups;
+        }
+
+        /** Returns the denied groups, and then the described ones. A group with a denied topic shows only that denial. */
+        <G> List<G> withDenials(
+                List<G> described,
+                Function<G, String> id,
+                Function<G, Stream<String>> topics,
+                BiFunction<String, ApiError, G> denial,
+                EntryPermissions permissions) {
+            List<G> all = new ArrayList<>();
+            denied.forEach(group -> all.add(denial.apply(group, permissions.denial(GROUP))));
+            for (G group : described) {
+                boolean isAllowed = topics.apply(group).distinct().allMatch(topic -> permissions.allows(TOPIC, topic));
+                all.add(isAllowed ? group : denial.apply(id.apply(group), permissions.denial(TOPIC)));
+            }
+            return all;
         }
     }
 
@@ -114,24 +132,16 @@ final class GroupAdminRequestHandlers {
                 .service()
                 .consumerGroupDescribe(source.context(), groups.allowed())
                 .thenApply(described -> {
-                    ConsumerGroupDescribeResponseData response = new ConsumerGroupDescribeResponseData();
-                    groups.denied()
-                            .forEach(id -> response.groups()
-                                    .add(deniedConsumerGroup(
-                                            id, source.entries().denial(GROUP))));
-                    for (ConsumerGroupDescribeResponseData.DescribedGroup group : described) {
-                        if (group.errorCode() == Errors.NONE.code()) {
-                            group.setAuthorizedOperations(operations.ofGroup(group.groupId()));
-                        }
-                        response.groups()
-                                .add(
-                                        allowsAll(topics(group), source)
-                                                ? group
-                                                : deniedConsumerGroup(
-                                                        group.groupId(),
-                                                        source.entries().denial(TOPIC)));
-                    }
-                    return new ConsumerGroupDescribeResponse(response);
+                    described.stream()
+                            .filter(group -> group.errorCode() == Errors.NONE.code())
+                            .forEach(group -> group.setAuthorizedOperations(operations.ofGroup(group.groupId())));
+                    return new ConsumerGroupDescribeResponse(new ConsumerGroupDescribeResponseData()
+                            .setGroups(groups.withDenials(
+                                    described,
+                                    group -> group.groupId(),
+                                    group -> topics(group),
+                                    GroupAdminRequestHandlers::deniedConsumerGroup,
+                                    source.entries())));
                 });
     }
 
@@ -159,23 +169,16 @@ final class GroupAdminRequestHandlers {
                 .service()
                 .streamsGroupDescribe(source.context(), groups.allowed())
                 .thenApply(described -> {
-                    StreamsGroupDescribeResponseData response = new StreamsGroupDescribeResponseData();
-                    groups.denied()
-                            .forEach(id -> response.groups()
-                                    .add(deniedStreamsGroup(id, source.entries().denial(GROUP))));
-                    for (StreamsGroupDescribeResponseData.DescribedGroup group : described) {
-                        if (group.errorCode() == Errors.NONE.code()) {
-                            group.setAuthorizedOperations(operations.ofGroup(group.groupId()));
-                        }
-                        response.groups()
-                                .add(
-                                        allowsAll(topics(group), source)
-                                                ? group
-                                                : deniedStreamsGroup(
-                                                        group.groupId(),
-                                                        source.entries().denial(TOPIC)));
-                    }
-                    return new StreamsGroupDescribeResponse(response);
+                    described.stream()
+                            .filter(group -> group.errorCode() == Errors.NONE.code())
+                            .forEach(group -> group.setAuthorizedOperations(operations.ofGroup(group.groupId())));
+                    return new StreamsGroupDescribeResponse(new StreamsGroupDescribeResponseData()
+                            .setGroups(groups.withDenials(
+                                    described,
+                                    group -> group.groupId(),
+                                    group -> topics(group),
+                                    GroupAdminRequestHandlers::deniedStreamsGroup,
+                                    source.entries())));
                 });
     }
 
@@ -205,23 +208,16 @@ final class GroupAdminRequestHandlers {
         AuthorizedOperations operations =
                 new AuthorizedOperations(source.permissions(), request.data().includeAuthorizedOperations());
         return shareGroups.describe(coordinator, groups.allowed(), source).thenApply(described -> {
-            ShareGroupDescribeResponseData response = new ShareGroupDescribeResponseData();
-            groups.denied()
-                    .forEach(id -> response.groups()
-                            .add(deniedShareGroup(id, source.entries().denial(GROUP))));
-            for (ShareGroupDescribeResponseData.DescribedGroup group : described) {
-                if (group.errorCode() == Errors.NONE.code()) {
-                    group.setAuthorizedOperations(operations.ofGroup(group.groupId()));
-                }
-                response.groups()
-                        .add(
-                                allowsAll(topics(group), source)
-                                        ? group
-                                        : deniedShareGroup(
-                                                group.groupId(),
-                                                source.entries().denial(TOPIC)));
-            }
-            return new ShareGroupDescribeResponse(response);
+            described.stream()
+                    .filter(group -> group.errorCode() == Errors.NONE.code())
+                    .forEach(group -> group.setAuthorizedOperations(operations.ofGroup(group.groupId())));
+            return new ShareGroupDescribeResponse(new ShareGroupDescribeResponseData()
+                    .setGroups(groups.withDenials(
+                            described,
+                            group -> group.groupId(),
+                            group -> topics(group),
+                            GroupAdminRequestHandlers::deniedShareGroup,
+                            source.entries())));
         });
     }
 
@@ -245,9 +241,5 @@ final class GroupAdminRequestHandlers {
                         .mapToLong(id ->
                                 embedded.state(coordinator, id).memberMemory().sizeOf(id) / 2)
                         .sum());
-    }
-
-    private static boolean allowsAll(Stream<String> topics, ClientRequestContext source) {
-        return topics.distinct().allMatch(topic -> source.entries().allows(TOPIC, topic));
     }
 }

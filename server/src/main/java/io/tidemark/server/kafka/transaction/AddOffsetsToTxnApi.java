@@ -9,7 +9,6 @@ import io.tidemark.topic.TopicPartition;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.AddOffsetsToTxnRequest;
 import org.apache.kafka.common.requests.AddOffsetsToTxnResponse;
@@ -44,9 +43,7 @@ public final class AddOffsetsToTxnApi {
                                 true,
                                 source.transactionDeadline()));
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
-        short error = added instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused
-                ? TransactionErrorCodes.code(request.apiKey(), refused.details(), knowsFenced)
-                : Errors.NONE.code();
+        short error = TransactionErrorCodes.code(request.apiKey(), added, knowsFenced);
         return new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData().setErrorCode(error));
     }
 }

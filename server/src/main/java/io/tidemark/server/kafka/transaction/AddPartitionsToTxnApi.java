@@ -81,10 +81,7 @@ public final class AddPartitionsToTxnApi {
     }
 
     private static Errors error(AddPartitionsToTxnRequest request, ResultOrError<TopicPartition> answer) {
-        if (answer instanceof ResultOrError.Failure<TopicPartition> refused) {
-            boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
-            return Errors.forCode(TransactionErrorCodes.code(request.apiKey(), refused.details(), knowsFenced));
-        }
-        return Errors.NONE;
+        return Errors.forCode(
+                TransactionErrorCodes.code(request.apiKey(), answer, request.version() >= FIRST_VERSION_WITH_FENCED));
     }
 }

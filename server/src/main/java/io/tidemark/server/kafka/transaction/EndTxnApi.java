@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.produce.IntervalWriter;
+import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
@@ -46,16 +47,13 @@ public final class EndTxnApi {
     }
 
     private static AbstractResponse response(EndTxnRequest request, ResultOrError<EndTransactionResult> ended) {
-        EndTxnResponseData response = new EndTxnResponseData();
-        if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
-            boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
-            return new EndTxnResponse(response.setErrorCode(
-                    TransactionErrorCodes.code(request.apiKey(), refused.details(), knowsFenced)));
-        }
-        if (request.version() >= FIRST_VERSION_WITH_EPOCH) {
-            EndTransactionResult done = ((ResultOrError.Success<EndTransactionResult>) ended).value();
-            response.setProducerId(done.next().producerId())
-                    .setProducerEpoch(done.next().epoch());
+        boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
+        EndTxnResponseData response =
+                new EndTxnResponseData().setErrorCode(TransactionErrorCodes.code(request.apiKey(), ended, knowsFenced));
+        if (request.version() >= FIRST_VERSION_WITH_EPOCH
+                && ended instanceof ResultOrError.Success<EndTransactionResult> done) {
+            ProducerEpoch next = done.value().next();
+            response.setProducerId(next.producerId()).setProducerEpoch(next.epoch());
         }
         return new EndTxnResponse(response);
     }

@@ -45,9 +45,7 @@ public final class InitProducerIdApi {
             response.setProducerId(-1)
                     .setProducerEpoch((short) -1)
                     .setErrorCode(TransactionErrorCodes.code(
-                            request.apiKey(),
-                            ((ResultOrError.Failure<ProducerEpoch>) answer).details(),
-                            request.version() >= FIRST_VERSION_WITH_FENCED));
+                            request.apiKey(), answer, request.version() >= FIRST_VERSION_WITH_FENCED));
         }
         if (!hasCoordinator && response.errorCode() == Errors.COORDINATOR_NOT_AVAILABLE.code()) {
             // Java's producer would look for the coordinator of the id null, and throw NullPointerExceptions.

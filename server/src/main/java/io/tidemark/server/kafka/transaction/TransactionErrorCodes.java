@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.RetriedErrors;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -14,8 +14,11 @@ final class TransactionErrorCodes {
      *
      * @param supportsProducerFenced whether the request version supports PRODUCER_FENCED
      */
-    static short code(ApiKeys api, KafkaErrorDetails refusal, boolean supportsProducerFenced) {
-        KafkaError error = refusal.error();
+    static short code(ApiKeys api, ResultOrError<?> result, boolean supportsProducerFenced) {
+        if (!(result instanceof ResultOrError.Failure<?> refused)) {
+            return KafkaError.NONE.code();
+        }
+        KafkaError error = refused.details().error();
         if (error != KafkaError.PRODUCER_FENCED && error != KafkaError.INVALID_PRODUCER_EPOCH) {
             return RetriedErrors.replacingStorageError(api, error.code()).code();
         }

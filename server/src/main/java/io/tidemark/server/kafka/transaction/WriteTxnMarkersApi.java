@@ -78,8 +78,6 @@ public final class WriteTxnMarkersApi {
     }
 
     private static Errors error(ResultOrError<?> result) {
-        return result instanceof ResultOrError.Failure<?> refused
-                ? Errors.forCode(TransactionErrorCodes.code(ApiKeys.WRITE_TXN_MARKERS, refused.details(), false))
-                : Errors.NONE;
+        return Errors.forCode(TransactionErrorCodes.code(ApiKeys.WRITE_TXN_MARKERS, result, false));
     }
 }
