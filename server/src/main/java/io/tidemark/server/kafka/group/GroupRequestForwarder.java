@@ -109,21 +109,7 @@ public final class GroupRequestForwarder {
                                                 withDistinctProtocols(request.data()),
                                                 BufferSupplier.NO_CACHING))
                         .thenApply(data -> new JoinGroupResponse(data, request.version())));
-        add(
-                ApiKeys.SYNC_GROUP,
-                (RunningCoordinator coordinator, SyncGroupRequest request, ClientRequestContext source) -> {
-                    if (!request.areMandatoryProtocolTypeAndNamePresent()) {
-                        throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
-                    }
-                    return admission
-                            .sync(
-                                    coordinator,
-                                    request.data(),
-                                    () -> coordinator
-                                            .service()
-                                            .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
-                            .thenApply(SyncGroupResponse::new);
-                });
+        add(ApiKeys.SYNC_GROUP, this::sync);
         add(
                 ApiKeys.HEARTBEAT,
                 (RunningCoordinator coordinator, HeartbeatRequest request, ClientRequestContext source) -> coordinator
@@ -136,11 +122,30 @@ public final class GroupRequestForwarder {
                         .service()
                         .leaveGroup(source.context(), request.normalizedData())
                         .thenApply(data -> new LeaveGroupResponse(data, request.version())));
+        add(ApiKeys.CONSUMER_GROUP_HEARTBEAT, this::consumerHeartbeat);
         add(
-                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                (RunningCoordinator coordinator,
+                ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                new StreamsGroupHeartbeatApi(topics, groups.groupConfigs(), admission, workers)::answer);
+        add(ApiKeys.SHARE_GROUP_HEARTBEAT, new ShareGroupHeartbeatApi(groups.groupConfigs(), admission)::answer);
+    }
+
+private CompletableFuture<SyncGroupResponse> sync(RunningCoordinator coordinator, SyncGroupRequest request, ClientRequestContext source) {
+                    if (!request.areMandatoryProtocolTypeAndNamePresent()) {
+                        throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
+                    }
+                    return admission
+                            .sync(
+                                    coordinator,
+                                    request.data(),
+                                    () -> coordinator
+                                            .service()
+                                            .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
+                            .thenApply(SyncGroupResponse::new);
+                }
+
+private CompletableFuture<ConsumerGroupHeartbeatResponse> consumerHeartbeat(RunningCoordinator coordinator,
                         ConsumerGroupHeartbeatRequest request,
-                        ClientRequestContext source) -> {
+                        ClientRequestContext source) {
                     source.entries()
                             .requireTopics(
                                     Objects.requireNonNullElse(request.data().subscribedTopicNames(), List.of()));
@@ -149,8 +154,7 @@ public final class GroupRequestForwarder {
                                     request.data().groupId(), request.data().memberEpoch());
                     commitFilter.heartbeat(request.data().memberId());
                     if (request.data().memberEpoch() == 0) {
-                        // Refresh the topic metadata: the joining member may subscribe to a topic that was just
-                        // created.
+                        // Refresh the topic metadata: the joining member may subscribe to a topic that was just created.
                         coordinator.topicUpdater().refresh();
                     }
                     return admission
@@ -162,12 +166,7 @@ public final class GroupRequestForwarder {
                                             .service()
                                             .consumerGroupHeartbeat(source.context(), request.data()))
                             .thenApply(ConsumerGroupHeartbeatResponse::new);
-                });
-        add(
-                ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                new StreamsGroupHeartbeatApi(topics, groups.groupConfigs(), admission, workers)::answer);
-        add(ApiKeys.SHARE_GROUP_HEARTBEAT, new ShareGroupHeartbeatApi(groups.groupConfigs(), admission)::answer);
-    }
+                }
 
     /** Kafka's coordinator counts a repeated protocol as that of another member. The group could then never choose one. */
     private static JoinGroupRequestData withDistinctProtocols(JoinGroupRequestData request) {
