@@ -1,5 +1,8 @@
 package io.tidemark.cli.client;
 
+import io.tidemark.client.transport.LineWriter;
+import io.tidemark.client.transport.Problem;
+import io.tidemark.client.transport.Cluster;
 import static io.tidemark.client.transport.Endpoints.CLUSTERS;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -37,7 +40,7 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 
 /** Calls the HTTP API of a server or an API Gateway. Methods throw {@link CommandFailure}. Thread-safe. */
-public final class ApiClient {
+public final class ApiClient implements Cluster {
     private static final Duration ATTEMPT_TIME = Duration.ofSeconds(60);
     private static final Patience PATIENCE = new Patience(8, 1, ATTEMPT_TIME, Duration.ofMillis(200), false);
     private static final Duration MAX_TIME = ATTEMPT_TIME.multipliedBy(PATIENCE.attempts());
@@ -183,6 +186,31 @@ public final class ApiClient {
         return send(prefix, write, answer -> answer.isSuccess() || answer.hasReports(lines));
     }
 
+    @Override
+    public byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time) {
+        ApiCall call = new ApiCall("POST", path, headers, Bytes.wrap(body), headers.containsKey(LineWriter.KEY_HEADER));
+        return reports(call.withHeader("Content-Type", "application/json"), lines);
+    }
+
+    @Override
+    public Problem problemOf(RuntimeException failure) {
+        boolean isTemporary = failure instanceof ApiOutage;
+        String message = String.valueOf(failure.getMessage());
+        return (isTemporary ? failure.getCause() : failure) instanceof ApiRefusal refusal
+                ? new Problem(message, refusal.status(), refusal.body(), isTemporary, refusal.status() >= 500)
+                : new Problem(message, 0, MissingNode.getInstance(), isTemporary, true);
+    }
+
+    @Override
+    public Duration timeout() {
+        return OUTAGE_TIME;
+    }
+
+    @Override
+    public Duration pause(int attempt) {
+        return retrier.pause(attempt);
+    }
+
     /** Sends a call once, with a path from the root. Returns the answer, also an error of Tidemark other than 401. */
     public ApiReply relay(ApiCall call) {
         Answer answer = answerOf(retrier.sendOnce(request(root, call), ATTEMPT_TIME));
@@ -247,6 +275,7 @@ public final class ApiClient {
         }
     }
 
+    @Override
     public JsonNode parse(byte[] json) {
         try {
             return mapper.readTree(json);
@@ -382,7 +411,8 @@ public final class ApiClient {
                 : strangeAnswer();
     }
 
-    CommandFailure strangeAnswer() {
+    @Override
+    public CommandFailure strangeAnswer() {
         return new CommandFailure(
                 peer == Peer.OTHER_REGISTRY
                         ? base + " does not answer like a schema registry with Confluent's API. Check the URL."

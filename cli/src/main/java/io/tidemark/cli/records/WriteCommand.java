@@ -1,5 +1,11 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.api.http.HttpLimits;
+import java.util.function.Supplier;
+import io.tidemark.client.transport.Problem;
+import io.tidemark.client.transport.LineWriter.Failure;
+import io.tidemark.client.transport.LineWriter.Line;
+import io.tidemark.client.transport.LineWriter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -50,9 +56,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class WriteCommand implements Callable<Integer> {
-    private static final int MAX_REQUEST_RECORDS = 2_000;
-    private static final int MAX_REQUEST_BYTES = 500_000;
-
     /** The exit status if a record counts against {@code --if-end}. A script then reads and decides again. */
     private static final int CONFLICT = 3;
 
@@ -100,9 +103,9 @@ public final class WriteCommand implements Callable<Integer> {
     @Mixin
     ConnectionOptions connection;
 
-    private final List<String> waiting = new ArrayList<>();
-    private Optional<ConditionalWrite> conditional = Optional.empty();
-    private boolean hasWarned;
+    private final List<Line> waiting = new ArrayList<>();
+    private ApiClient api;
+    private LineWriter writer;
     private long waitingBytes;
     private long written;
 
@@ -127,49 +130,26 @@ public final class WriteCommand implements Callable<Integer> {
         partition.ifPresent(number -> record.put("partition_id", number));
         time.ifPresent(
                 text -> record.put("timestamp", times.parse("--time", text).toString()));
-        ApiClient api = connection.connect();
+        api = connection.connect();
+        writer = new LineWriter(api, ApiCall.topicPath(topic), this::warn);
         if (format.tombstone) {
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "tidemark: a tombstone reaches one partition. \"tidemark erase\" finds all that have the key.");
+            warn("a tombstone reaches one partition. \"tidemark erase\" finds all that have the key.");
         }
-        conditional = ifEnd.map(offset -> new ConditionalWrite(api, topic, offset, sameKey));
         if (readsLines()) {
-            writeLines(api, record);
+            writeLines(record);
         } else {
-            add(api, record, Bytes.utf8(String.join(" ", words)));
+            add(record, Bytes.utf8(String.join(" ", words)));
         }
-        if (conditional.isPresent()) {
-            return sendOnCondition(api, conditional.get());
+        if (ifEnd.isPresent()) {
+            return sendOnCondition(ifEnd.get());
         }
-        send(api);
+        send();
         Output.of(spec).println(summary());
         return ExitCode.OK;
     }
 
     private String summary() {
         return "Wrote " + written + (written == 1 ? " record" : " records") + " to " + topic + ".";
-    }
-
-    private int sendOnCondition(ApiClient api, ConditionalWrite write) {
-        JsonNode stored;
-        try {
-            stored = write.send(() -> createTopic(api));
-        } catch (ApiRefusal e) {
-            if (e.status() != 412) {
-                throw e;
-            }
-            warn(String.valueOf(e.getMessage()));
-            return CONFLICT;
-        }
-        stored.findValuesAsText("warning").stream().findFirst().ifPresent(this::warn);
-        written = stored.size();
-        JsonNode last = stored.path(stored.size() - 1);
-        Output.of(spec)
-                .println(summary() + " The next offset in partition " + last.path("partition_id") + " is "
-                        + (last.path("offset").asLong() + 1) + ".");
-        return ExitCode.OK;
     }
 
     private boolean readsLines() {
@@ -181,13 +161,13 @@ public final class WriteCommand implements Callable<Integer> {
     }
 
     /** Sends what it has whenever the input pauses, so that a slow stream is not held back. */
-    private void writeLines(ApiClient api, ObjectNode record) {
+    private void writeLines(ObjectNode record) {
         InputLines lines = new InputLines(System.in);
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             for (Optional<Bytes> line = lines.next(); line.isPresent(); line = lines.next()) {
-                add(api, record, line.get());
+                add(record, line.get());
                 if (!lines.isReady()) {
-                    send(api);
+                    send();
                     progress.clear();
                 } else {
                     progress.show(() -> "written: " + written);
@@ -201,125 +181,101 @@ public final class WriteCommand implements Callable<Integer> {
         }
     }
 
-    private void add(ApiClient api, ObjectNode record, Bytes line) {
-        if (conditional.isPresent()) {
-            format.putInto(record, line, place(conditional.get().size() + 1L));
-            conditional.get().add(record);
-            return;
-        }
+    private void add(ObjectNode record, Bytes content) {
+        long number = written + waiting.size() + 1;
         try {
-            format.putInto(record, line, place(written + waiting.size() + 1));
+            format.putInto(record, content, place(number));
         } catch (CommandFailure e) {
             // The user can then go on with this line.
-            send(api);
+            send();
             throw e;
         }
+        ifEnd.ifPresent(any -> record.put("id", Long.toString(number)));
         String json = record.toString();
-        if (waiting.size() == MAX_REQUEST_RECORDS || waitingBytes + json.length() > MAX_REQUEST_BYTES) {
-            send(api);
+        long size = waitingBytes + json.length();
+        if (ifEnd.isPresent() && (number > HttpLimits.MAX_BATCH_ENTRIES || size > HttpLimits.MAX_CARRIED_BYTES)) {
+            throw new CommandFailure("With --if-end, all records are one request, which can have "
+                    + HttpLimits.MAX_BATCH_ENTRIES + " records and " + HttpLimits.MAX_CARRIED_BYTES + " bytes.");
         }
-        waiting.add(json);
+        if (waiting.size() == LineWriter.MAX_RECORDS || size > LineWriter.BATCH_BYTES) {
+            send();
+        }
+        waiting.add(new Line(number, json, json.length()));
         waitingBytes += json.length();
     }
 
-    private void send(ApiClient api) {
-        if (!waiting.isEmpty()) {
-            send(api, waiting);
+    /** Stores the waiting records, unless they must all be one request. */
+    private void send() {
+        if (ifEnd.isPresent()) {
+            return;
         }
+        List<Failure> failures = store(() -> writer.storeAll(waiting));
+        if (!failures.isEmpty()) {
+            written = failures.stream().mapToLong(failure -> failure.line().number()).min().orElseThrow() - 1;
+            throw explain(failures.get(0));
+        }
+        written += waiting.size();
         waiting.clear();
         waitingBytes = 0;
     }
 
-    private void send(ApiClient api, List<String> records) {
-        // With the key, the request stores all of its records or none, and can be repeated.
-        Map<String, String> requestHeaders = Map.of(
-                "Content-Type",
-                "application/json",
-                "Idempotency-Key",
-                UUID.randomUUID().toString());
-        ApiCall call = new ApiCall(
-                "POST",
-                ApiCall.topicPath(topic) + "/records",
-                requestHeaders,
-                Bytes.utf8(String.join("\n", records)),
-                true);
-        List<JsonNode> results = post(api, call, records.size());
-        if (written == 0
-                && results.get(0).path("kafka_error").asText().equals("UNKNOWN_TOPIC_OR_PARTITION")
-                && createTopic(api)) {
-            results = post(api, call, records.size());
+    private int sendOnCondition(long endOffset) {
+        if (waiting.isEmpty()) {
+            throw new CommandFailure("Standard input has no record to write.");
         }
-        if (records.size() > 1
-                && results.stream()
-                        .allMatch(result -> result.path("error_code").asText().startsWith("4"))) {
-            // Nothing was stored. Smaller requests fit a small max.message.bytes, or find the line that is the cause.
-            send(api, records.subList(0, records.size() / 2));
-            send(api, records.subList(records.size() / 2, records.size()));
-            return;
+        ObjectNode condition = JsonNodeFactory.instance.objectNode();
+        condition.put("scope", sameKey ? "key" : "partition").put("end_offset", endOffset);
+        List<String> entries = waiting.stream().map(Line::json).toList();
+        List<Failure> failures = store(() -> writer.storeTogether(waiting, entries, condition));
+        if (!failures.isEmpty()) {
+            Problem problem = failures.get(0).problem();
+            if (!problem.isConflict()) {
+                throw failures.get(0).thrown().orElse(new CommandFailure("Nothing was stored: " + problem.message()));
+            }
+            warn(problem.message());
+            return CONFLICT;
         }
-        requireStored(results);
-        results.stream()
-                .flatMap(result -> Stream.ofNullable(result.path("warning").textValue()))
-                .filter(warning -> !hasWarned)
-                .findFirst()
-                .ifPresent(this::warn);
-        written += records.size();
+        written = waiting.size();
+        JsonNode last = writer.lastReport();
+        Output.of(spec)
+                .println(summary() + " The next offset in partition " + last.path("partition_id") + " is "
+                        + (last.path("offset").asLong() + 1) + ".");
+        return ExitCode.OK;
     }
 
-    private void warn(String warning) {
-        hasWarned = true;
-        spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning));
+    /** Creates a topic that is missing. Only the offset 0 of {@code --if-end} can be meant for such a topic. */
+    private List<Failure> store(Supplier<List<Failure>> attempt) {
+        List<Failure> failures = attempt.get();
+        boolean isMissing =
+                !failures.isEmpty() && failures.get(0).problem().kafkaError().equals("UNKNOWN_TOPIC_OR_PARTITION");
+        return isMissing && written == 0 && ifEnd.orElse(0L) == 0 && createTopic() ? attempt.get() : failures;
     }
 
-    /** Returns the results of the records. A record that does not fit its schema refuses them all, with one result. */
-    private List<JsonNode> post(ApiClient api, ApiCall call, int count) {
-        try {
-            return Bytes.wrap(api.reports(call, count))
-                    .utf8()
-                    .lines()
-                    .map(line -> api.parse(line.getBytes(StandardCharsets.UTF_8)))
-                    .toList();
-        } catch (ApiRefusal e) {
-            if (format.subjects().isEmpty()) {
-                throw e;
-            }
-            String cause = String.valueOf(e.getMessage()).replaceFirst("^Record \\d+, ", "");
-            if (e.status() == 400 || e.status() == 413) {
-                return List.of(JsonNodeFactory.instance
-                        .objectNode()
-                        .put("error_code", e.status())
-                        .put("message", cause));
-            }
-            if (e.is(SchemaError.NO_SUBJECT)) {
-                throw new CommandFailure(cause.replaceFirst("^\\w+: ", "")
-                        + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
-            }
-            throw e;
-        }
-    }
-
-    private boolean createTopic(ApiClient api) {
+    private boolean createTopic() {
         String hint = api.hints().newTopic(topic);
         boolean isNew = api.createTopic(topic, Optional.empty(), Map.of());
         if (isNew) {
             Output.of(spec).println("Created the topic " + topic + ".");
             if (!hint.isEmpty()) {
-                spec.commandLine().getErr().println("tidemark: the topic " + topic + " is new." + hint);
+                warn("the topic " + topic + " is new." + hint);
             }
         }
         return isNew;
     }
 
-    /** The other records of a refused request have an error too. The message names the record that is the cause. */
-    private void requireStored(List<JsonNode> results) {
-        Optional<Integer> refused = IntStream.range(0, results.size())
-                .filter(i -> results.get(i).path("error_code").asInt() != 200)
-                .boxed()
-                .min(Comparator.comparing(
-                        i -> results.get(i).path("kafka_error").asText().equals("OPERATION_NOT_ATTEMPTED")));
-        if (refused.isPresent()) {
-            throw new CommandFailure(place(written + refused.get() + 1) + " was refused: "
-                    + results.get(refused.get()).path("message").asText());
+    /** A record that does not fit its schema refuses its whole request, which names it by its place there. */
+    private RuntimeException explain(Failure cause) {
+        String reason = cause.problem().message().replaceFirst("^Record \\d+, ", "");
+        if (cause.problem().code() == SchemaError.NO_SUBJECT.code() && !format.subjects().isEmpty()) {
+            return new CommandFailure(reason.replaceFirst("^\\w+: ", "")
+                    + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
         }
+        return cause.thrown()
+                .filter(any -> format.subjects().isEmpty() || !cause.blamesARecord())
+                .orElse(new CommandFailure(place(cause.line().number()) + " was refused: " + reason));
+    }
+
+    private void warn(String warning) {
+        spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning));
     }
 }

@@ -1,5 +1,8 @@
 package io.tidemark.client;
 
+import io.tidemark.client.transport.LineWriter;
+import io.tidemark.client.transport.Problem;
+import io.tidemark.client.transport.Cluster;
 import static io.tidemark.client.transport.HttpTransport.CLOCK_ADVICE;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,7 +31,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the routes of one cluster, and explains the answers that are errors. Thread-safe. */
-final class Api {
+final class Api implements Cluster {
     static final System.Logger LOG = System.getLogger("tidemark");
     static final Duration OUTAGE_PAUSE = Duration.ofSeconds(2);
 
@@ -63,15 +66,13 @@ final class Api {
         return Endpoints.encode(name);
     }
 
-    static void sleep(Duration time) {
-        LockSupport.parkNanos(time.toNanos());
-    }
-
-    Duration timeout() {
+    @Override
+    public Duration timeout() {
         return timeout;
     }
 
-    Duration pause(int attempt) {
+    @Override
+    public Duration pause(int attempt) {
         return retrier.pause(attempt);
     }
 
@@ -113,7 +114,8 @@ final class Api {
         return poll(path, headers, body, 0, isAbandoned);
     }
 
-    JsonNode parse(byte[] json) {
+    @Override
+    public JsonNode parse(byte[] json) {
         try {
             return Json.MAPPER.readTree(json);
         } catch (IOException e) {
@@ -121,7 +123,8 @@ final class Api {
         }
     }
 
-    TidemarkException strangeAnswer() {
+    @Override
+    public TidemarkException strangeAnswer() {
         return new TidemarkException(
                 root + " does not answer like Tidemark's HTTP API. Check the URL.", 0, "", false, true);
     }
@@ -152,9 +155,18 @@ final class Api {
         return cluster;
     }
 
-    /** Sends a write below the cluster. Returns its reports, also if they come with the status of an error. */
-    byte[] write(
-            String path, Map<String, String> headers, byte[] body, int lines, boolean isRepeatable, Duration time) {
+    @Override
+    public Problem problemOf(RuntimeException failure) {
+        // An IllegalStateException comes from connections that are closed.
+        String prefix = failure instanceof IllegalStateException ? "The client is closed: " : "The request has failed: ";
+        return failure instanceof TidemarkException own
+                ? own.problem()
+                : new Problem(prefix + failure.getMessage(), 0, Json.object(), false, true);
+    }
+
+    @Override
+    public byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time) {
+        boolean isRepeatable = headers.containsKey(LineWriter.KEY_HEADER);
         Map<String, String> all = new HashMap<>(headers);
         all.putAll(JSON_BODY);
         Request request = new Request("POST", URI.create(root + cluster() + path), all, body, isRepeatable);

@@ -1,5 +1,6 @@
 package io.tidemark.client;
 
+import io.tidemark.client.transport.Problem;
 import java.util.Map;
 
 /** Another record came first, so nothing is stored. Read again, and decide again. */
@@ -9,10 +10,10 @@ public final class ConflictException extends WriteException {
     private final int partition;
     private final long offset;
 
-    ConflictException(TidemarkException cause, Map<Long, String> refused, Map<Long, NewRecord> records) {
+    ConflictException(Problem cause, Map<Long, String> refused, Map<Long, NewRecord> records) {
         super(cause, records.size(), refused, records, "");
-        this.partition = cause.field("partition_id").asInt();
-        this.offset = cause.field("offset").asLong();
+        this.partition = cause.body().path("partition_id").asInt();
+        this.offset = cause.body().path("offset").asLong();
     }
 
     /** Returns the partition of that record. */

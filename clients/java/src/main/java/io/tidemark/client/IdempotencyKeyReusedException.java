@@ -1,5 +1,6 @@
 package io.tidemark.client;
 
+import io.tidemark.client.transport.Problem;
 import java.util.Map;
 
 /** An earlier call has used this idempotency key for other records, or for another version of their schema. */
@@ -7,7 +8,7 @@ public final class IdempotencyKeyReusedException extends WriteException {
     private static final long serialVersionUID = 1L;
 
     IdempotencyKeyReusedException(
-            TidemarkException cause,
+            Problem cause,
             long taken,
             Map<Long, String> refused,
             Map<Long, NewRecord> records,

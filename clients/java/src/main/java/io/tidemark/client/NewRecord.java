@@ -1,5 +1,6 @@
 package io.tidemark.client;
 
+import io.tidemark.client.transport.LineWriter.Line;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
@@ -31,7 +32,11 @@ public final class NewRecord {
     }
 
     /** @param size about what the record needs in a batch */
-    record Encoded(String line, int size) {}
+    record Encoded(String line, int size) {
+        Line numbered(long number) {
+            return new Line(number, line, size);
+        }
+    }
 
     /** A key or value that was read. A copy has its bytes, unless the program has changed it or a schema encodes it. */
     private record Read(Optional<byte[]> stored, Supplier<JsonNode> shown, BooleanSupplier isChanged, boolean isText) {}
@@ -110,8 +115,8 @@ public final class NewRecord {
     }
 
     /** Returns the record as it was when it was encoded. The program may have used its objects for the next one. */
-    static NewRecord decode(Encoded encoded) {
-        ObjectNode line = (ObjectNode) Json.parse(encoded.line());
+    static NewRecord decode(String encoded) {
+        ObjectNode line = (ObjectNode) Json.parse(encoded);
         return new NewRecord(
                 decode(line.path("value"), bytes -> TopicRecord.of(bytes).value()),
                 decode(

@@ -1,8 +1,9 @@
 package io.tidemark.client;
 
+import io.tidemark.client.transport.Cluster;
+import io.tidemark.client.transport.LineWriter.Line;
 import io.tidemark.client.NewRecord.Encoded;
 import io.tidemark.client.NewRecord.Encoding;
-import io.tidemark.client.Writer.Entry;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,7 +38,7 @@ public final class Producer implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition due = lock.newCondition();
     private final Condition progressed = lock.newCondition();
-    private final Deque<Entry> waiting = new ArrayDeque<>();
+    private final Deque<Line> waiting = new ArrayDeque<>();
     private long bufferedBytes;
     private long taken;
     private long finished;
@@ -65,7 +66,7 @@ public final class Producer implements AutoCloseable {
             if (isClosed) {
                 throw new TidemarkException("The producer is closed.");
             }
-            waiting.add(new Entry(taken++, encoded));
+            waiting.add(encoded.numbered(taken++));
             bufferedBytes += encoded.size() + OBJECT_BYTES;
             if (!isSending) {
                 // The thread ends when the buffer is empty. It is no daemon, so the end of main drops no records.
@@ -115,7 +116,7 @@ public final class Producer implements AutoCloseable {
     }
 
     /** Returns when each producer of these connections has stored or failed what it has now. */
-    static void flushAll(Predicate<Api> connections) {
+    static void flushAll(Predicate<Cluster> connections) {
         for (Producer producer : List.copyOf(BUSY)) {
             try {
                 if (connections.test(producer.writer.api())) {
@@ -128,17 +129,17 @@ public final class Producer implements AutoCloseable {
     }
 
     private void sendAll() {
-        for (List<Entry> batch = nextAfter(List.of()); !batch.isEmpty(); batch = nextAfter(batch)) {
+        for (List<Line> batch = nextAfter(List.of()); !batch.isEmpty(); batch = nextAfter(batch)) {
             boolean wasSound = writer.cause().isEmpty();
             writer.store(batch);
             writer.cause()
                     .filter(cause -> wasSound)
-                    .ifPresent(cause -> Api.LOG.log(Level.WARNING, "The producer has stopped: " + cause.reason()));
+                    .ifPresent(cause -> Api.LOG.log(Level.WARNING, "The producer has stopped: " + cause.message()));
         }
     }
 
     /** Frees the room of a finished batch. Returns the next one when it is due, or none if the buffer is empty. */
-    private List<Entry> nextAfter(List<Entry> done) {
+    private List<Line> nextAfter(List<Line> done) {
         lock.lock();
         try {
             finished += done.size();

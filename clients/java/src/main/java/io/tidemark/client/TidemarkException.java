@@ -1,12 +1,12 @@
 package io.tidemark.client;
 
+import io.tidemark.client.transport.Problem;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /** A call has failed. The message says why, and what to do. */
 public class TidemarkException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final int CONFLICT = 41200;
 
     private final int status;
     private final String kafkaError;
@@ -54,21 +54,13 @@ public class TidemarkException extends RuntimeException {
         return isTemporary || status == 500;
     }
 
-    boolean mayHaveApplied() {
-        return mayHaveApplied;
-    }
-
-    TidemarkException having(boolean perhapsAnEffect) {
-        return new TidemarkException(reason(), status, kafkaError, isTemporary, perhapsAnEffect, body);
+    Problem problem() {
+        return new Problem(reason(), status, body, isTemporary, mayHaveApplied);
     }
 
     /** Returns a field of the answer. */
     JsonNode field(String name) {
         return body.path(name);
-    }
-
-    boolean isConflict() {
-        return field("error_code").asInt() == CONFLICT;
     }
 
     String reason() {

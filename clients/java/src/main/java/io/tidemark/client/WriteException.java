@@ -1,5 +1,6 @@
 package io.tidemark.client;
 
+import io.tidemark.client.transport.Problem;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,16 +19,16 @@ public sealed class WriteException extends TidemarkException permits ConflictExc
     private String idempotencyKey = "";
 
     WriteException(
-            TidemarkException cause,
+            Problem cause,
             long taken,
             Map<Long, String> refused,
             Map<Long, NewRecord> records,
             String advice) {
         super(
-                cause.reason() + " (Records: " + (taken - records.size()) + " stored, " + refused.size() + " refused, "
+                cause.message() + " (Records: " + (taken - records.size()) + " stored, " + refused.size() + " refused, "
                         + (records.size() - refused.size()) + " unknown.)" + advice,
                 cause.status(),
-                cause.kafkaError().orElse(""),
+                cause.kafkaError(),
                 false,
                 false);
         this.taken = taken;

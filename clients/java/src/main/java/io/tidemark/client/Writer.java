@@ -1,5 +1,9 @@
 package io.tidemark.client;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.transport.Cluster;
+import io.tidemark.client.transport.Problem;
+import io.tidemark.client.transport.LineWriter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.NewRecord.Encoded;
 import io.tidemark.client.NewRecord.Encoding;
@@ -23,17 +27,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Sends the requests of one call or producer: one at a time, so that keys keep their order, and each with its own
- * idempotency key. Stops for good at the first record that is not stored. One thread stores at a time.
+ * Writes the records of one call or producer, and says how to go on after a failure. Stops for good at the first record
+ * that is not stored.
  *
  * <p>With the caller's key, the key of a request has its number. So a repeated call must send the same requests.
  */
-sealed class Writer permits ConditionalWriter {
-    static final int MAX_RECORDS = 5000;
-
-    /** Kafka's default for a batch. A topic that allows less makes the requests smaller. */
-    static final int BATCH_BYTES = 1 << 20;
-
+sealed class Writer extends LineWriter permits ConditionalWriter {
     /** At most what a batch needs beside its records. */
     private static final int BATCH_FRAME_BYTES = 64;
 
@@ -46,15 +45,11 @@ sealed class Writer permits ConditionalWriter {
     private static final String OTHER_NUMBER =
             "An earlier call with this idempotency key had another number of records.";
 
-    private final Api api;
-    private final String path;
     private final Requests settings;
     final Map<Long, String> refused = new HashMap<>();
     final Map<Long, NewRecord> failed = new HashMap<>();
-    private volatile Optional<TidemarkException> cause = Optional.empty();
-    private int batchBytes;
+    private volatile Optional<Problem> cause = Optional.empty();
     private long requests;
-    private boolean hasWarned;
     private Optional<String> keyOfCall;
     boolean mayRepeatACall;
     private boolean hasMetEarlierCall;
@@ -62,59 +57,42 @@ sealed class Writer permits ConditionalWriter {
     private boolean hasKeyOtherRecords;
     private OptionalLong culprit = OptionalLong.empty();
     private boolean isOtherRecord;
-    private String firstReport = "";
 
     /** @param batchBytes fixes the size of the requests */
     record Requests(boolean sendsKeys, Optional<String> ownKey, OptionalInt batchBytes) {}
 
-    record Entry(long number, Encoded encoded) {
-        NewRecord record() {
-            return NewRecord.decode(encoded);
-        }
-    }
-
-    private record Failure(Entry entry, TidemarkException error, boolean isWorthAnotherRequest) {}
-
     Writer(Api api, String topicPath, Requests settings) {
-        this.api = api;
-        this.path = topicPath + "/records";
+        super(api, topicPath, warning -> Api.LOG.log(Level.WARNING, warning));
         this.settings = settings;
         this.keyOfCall = settings.ownKey();
         this.mayRepeatACall = keyOfCall.isPresent();
         this.batchBytes = settings.batchBytes().orElse(BATCH_BYTES + BATCH_FRAME_BYTES) - BATCH_FRAME_BYTES;
     }
 
-    static long sizeOf(Collection<Entry> entries) {
-        return entries.stream().mapToLong(entry -> entry.encoded().size()).sum();
-    }
-
-    Api api() {
+    Cluster api() {
         return api;
     }
 
-    String path() {
-        return path;
-    }
-
-    Optional<TidemarkException> cause() {
+    Optional<Problem> cause() {
         return cause;
     }
 
     /** Returns the number of records. */
     long writeAll(Iterator<?> records, Encoding encoding) {
-        Deque<Entry> waiting = new ArrayDeque<>();
+        Deque<Line> waiting = new ArrayDeque<>();
         long taken = 0;
         long size = 0;
         try {
             while (cause.isEmpty() && records.hasNext()) {
                 NewRecord record = NewRecord.of(records.next());
                 try {
-                    waiting.add(new Entry(taken, record.encode(encoding)));
-                    size += waiting.getLast().encoded().size();
+                    waiting.add(record.encode(encoding).numbered(taken));
+                    size += waiting.getLast().size();
                 } catch (IllegalArgumentException e) {
                     // A request that ends before the bad record would use up the caller's key.
                     if (settings.ownKey().isEmpty()) {
-                        storeAll(waiting);
+                        store(waiting);
+                        waiting.clear();
                     }
                     refuse(taken, record, e, waiting);
                     waiting.clear();
@@ -127,89 +105,42 @@ sealed class Writer permits ConditionalWriter {
             }
         } finally {
             // If the iterator has failed, the caller can rely on what it has given, unless this throws.
-            storeAll(waiting);
+            store(waiting);
             throwFailure(taken);
         }
         return taken;
     }
 
     Position position() {
-        JsonNode report = api.parse(firstReport.getBytes(StandardCharsets.UTF_8));
+        JsonNode report = lastReport();
         return new Position(
                 report.path("partition_id").asInt(),
                 report.path("offset").asLong(),
                 mayRepeatACall && hasMetEarlierCall);
     }
 
-    /** Takes the records of one request. */
-    List<Entry> take(Deque<Entry> waiting) {
-        List<Entry> batch = new ArrayList<>();
-        long size = 0;
-        do {
-            size += waiting.getFirst().encoded().size();
-            batch.add(waiting.removeFirst());
-        } while (!waiting.isEmpty()
-                && batch.size() < MAX_RECORDS
-                && size + waiting.getFirst().encoded().size() <= batchBytes);
-        return batch;
-    }
-
-    private void storeAll(Deque<Entry> waiting) {
-        while (!waiting.isEmpty()) {
-            store(take(waiting));
-        }
-    }
-
     /** Returns when each record is stored, or has failed. */
-    void store(List<Entry> entries) {
-        long endNanos = System.nanoTime() + api.timeout().toNanos();
-        List<Entry> batch = entries;
-        for (int attempt = 1; cause.isEmpty(); attempt++) {
-            List<Failure> failures = send(batch, Duration.ofNanos(endNanos - System.nanoTime()));
-            batch = failures.stream().map(Failure::entry).toList();
-            boolean isKnown =
-                    failures.stream().noneMatch(failure -> failure.error().mayHaveApplied());
-            if (isKnown && batch.size() > 1 && mayHalve(failures)) {
-                halve(batch, failures);
-                return;
-            }
-            Duration pause = api.pause(attempt);
-            if (batch.isEmpty()
-                    || !isKnown
-                    || !failures.stream().allMatch(Failure::isWorthAnotherRequest)
-                    || pause.toNanos() >= endNanos - System.nanoTime()
-                    || Thread.currentThread().isInterrupted()) {
-                failAll(failures);
-                return;
-            }
-            Api.sleep(pause);
+    void store(Collection<Line> lines) {
+        if (cause.isEmpty()) {
+            failAll(storeAll(lines));
+        } else {
+            lines.forEach(line -> fail(line, UNSENT));
         }
-        giveUp(batch, "an earlier record");
     }
 
-    /** The cause is the first error of a record that has not only failed because of another one. */
-    private void failAll(List<Failure> failures) {
-        List<Failure> blamed = failures.stream()
-                .filter(failure -> !failure.error().is("OPERATION_NOT_ATTEMPTED"))
-                .toList();
-        if (blamed.size() == 1 && blamesARecord(blamed.get(0))) {
-            culprit = OptionalLong.of(blamed.get(0).entry().number());
+    void failAll(List<Failure> failures) {
+        List<Failure> blamed = failures.stream().filter(failure -> !failure.isInnocent()).toList();
+        if (blamed.size() == 1 && blamed.get(0).blamesARecord()) {
+            culprit = OptionalLong.of(blamed.get(0).line().number());
         }
-        Stream.concat(blamed.stream().limit(1), failures.stream())
-                .forEach(failure ->
-                        fail(failure.entry().number(), failure.entry().record(), failure.error()));
+        failures.forEach(failure -> fail(failure.line(), failure.problem()));
     }
 
     /** Fails a record that cannot be encoded, and the others of its request. */
-    void refuse(long number, NewRecord record, IllegalArgumentException problem, Collection<Entry> others) {
+    void refuse(long number, NewRecord record, IllegalArgumentException problem, Collection<Line> others) {
         culprit = cause.isEmpty() ? OptionalLong.of(number) : culprit;
-        fail(number, record, new TidemarkException("The record cannot be written: " + problem.getMessage()));
-        giveUp(others, "a record of its request");
-    }
-
-    private void giveUp(Collection<Entry> entries, String other) {
-        TidemarkException unsent = new TidemarkException("It was not sent, because " + other + " has failed.");
-        entries.forEach(entry -> fail(entry.number(), entry.record(), unsent));
+        fail(number, record, new Problem("The record cannot be written: " + problem.getMessage()));
+        others.forEach(line -> fail(line, new Problem("It was not sent, because a record of its request has failed.")));
     }
 
     void throwFailure(long taken) {
@@ -218,7 +149,7 @@ sealed class Writer permits ConditionalWriter {
         }
     }
 
-    WriteException failure(TidemarkException first, long taken) {
+    WriteException failure(Problem first, long taken) {
         if (taken == 1 && isOtherRecord) {
             return failure(first, taken, refused, SAME_EVENT);
         }
@@ -231,7 +162,7 @@ sealed class Writer permits ConditionalWriter {
     }
 
     /** Names one way on, which stores no record twice. */
-    private String wayOn(TidemarkException first, long taken, boolean isCertain) {
+    private String wayOn(Problem first, long taken, boolean isCertain) {
         if (hasKeyOtherRecords) {
             return " Read the topic, and write only the records that it lacks, with a new key.";
         }
@@ -246,131 +177,71 @@ sealed class Writer permits ConditionalWriter {
                 : cure + ", and repeat the whole call with the same key.";
     }
 
-    private WriteException failure(TidemarkException first, long taken, Map<Long, String> certain, String advice) {
+    private WriteException failure(Problem first, long taken, Map<Long, String> certain, String advice) {
         return isKeyReused
                 ? new IdempotencyKeyReusedException(first, taken, certain, failed, advice)
                 : new WriteException(first, taken, certain, failed, advice);
     }
 
-    private boolean mayHalve(List<Failure> failures) {
+    @Override
+    protected boolean mayHalve(List<Failure> failures) {
         // When a bad record is mended, a repeated call needs no halves. It would store their records again.
         return settings.ownKey().isPresent()
                 ? settings.batchBytes().isEmpty() && failures.stream().allMatch(Writer::isOnlyTooMany)
-                : failures.stream().anyMatch(Writer::blamesARecord);
+                : super.mayHalve(failures);
     }
 
     /** Returns whether only the request is too large. A gateway says that with a bare status. */
     private static boolean isOnlyTooMany(Failure failure) {
-        JsonNode name = failure.error().field("error_name");
-        return name.isTextual()
-                ? name.asText().equals("TOO_MANY_RECORDS")
-                : failure.error().status() == 413;
+        Problem problem = failure.problem();
+        return problem.name().isEmpty() ? problem.status() == 413 : problem.name().equals("TOO_MANY_RECORDS");
     }
 
-    /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
-    private static boolean blamesARecord(Failure failure) {
-        int status = failure.error().status();
-        return status == 413
-                || status == 422
-                || (status == 400 && failure.error().kafkaError().isEmpty());
-    }
-
-    /** One bad record fails its whole batch. Halving finds it, and also finds the size that the topic allows. */
-    private void halve(List<Entry> batch, List<Failure> failures) {
-        if (failures.stream().anyMatch(failure -> failure.error().status() == 413)) {
-            batchBytes = (int) Math.min(batchBytes, sizeOf(batch) / 2);
+    @Override
+    protected Map<String, String> nextHeaders() {
+        if (!settings.sendsKeys()) {
+            return Map.of();
         }
-        storeAll(new ArrayDeque<>(batch.subList(0, batch.size() / 2)));
-        storeAll(new ArrayDeque<>(batch.subList(batch.size() / 2, batch.size())));
-    }
-
-    /** Returns the records that are not known to be stored. */
-    private List<Failure> send(List<Entry> batch, Duration time) {
-        Map<String, String> headers = settings.sendsKeys() ? Map.of("Idempotency-Key", nextKey()) : Map.of();
-        byte[] body = batch.stream()
-                .map(entry -> entry.encoded().line())
-                .collect(Collectors.joining())
-                .getBytes(StandardCharsets.UTF_8);
-        try {
-            byte[] answer = api.write(path, headers, body, batch.size(), settings.sendsKeys(), time);
-            List<String> reports =
-                    new String(answer, StandardCharsets.UTF_8).lines().toList();
-            if (reports.size() != batch.size()) {
-                throw api.strangeAnswer();
-            }
-            List<Failure> failures = new ArrayList<>();
-            for (int i = 0; i < batch.size(); i++) {
-                Entry entry = batch.get(i);
-                problemIn(reports.get(i), i == 0)
-                        .ifPresent(error -> failures.add(new Failure(entry, error, error.isTemporary())));
-            }
-            return failures;
-        } catch (TidemarkException | IllegalStateException e) {
-            // The second comes from connections that are closed. It would end a producer's thread, and its flush would
-            // never return.
-            TidemarkException error = e instanceof TidemarkException own
-                    ? own
-                    : new TidemarkException("The client is closed: " + e.getMessage(), 0, "", false, true);
-            return batch.stream().map(entry -> new Failure(entry, error, false)).toList();
-        }
-    }
-
-    String nextKey() {
         requests++;
         if (settings.ownKey().isPresent()) {
-            return settings.ownKey().get() + "-" + requests;
+            return Map.of(KEY_HEADER, settings.ownKey().get() + "-" + requests);
         }
         // Copies of a process that resume from one snapshot share all that was chosen before.
         String key = UUID.randomUUID().toString();
         keyOfCall = requests == 1 ? Optional.of(key) : Optional.empty();
-        return key + "-1";
+        return Map.of(KEY_HEADER, key + "-1");
     }
 
-    Optional<TidemarkException> problemIn(String line, boolean isFirst) {
-        firstReport = isFirst ? line : firstReport;
-        hasMetEarlierCall |= settings.ownKey().isPresent() && line.contains("\"repeated\":true");
-        if (line.startsWith("{\"error_code\":200,") && !line.contains("\"warning\":")) {
-            return Optional.empty();
-        }
-        JsonNode report = api.parse(line.getBytes(StandardCharsets.UTF_8));
-        int code = report.path("error_code").asInt();
-        if (code == 0) {
-            throw api.strangeAnswer();
-        }
+    @Override
+    protected boolean isPlainSuccess(String report) {
+        hasMetEarlierCall |= settings.ownKey().isPresent() && report.contains("\"repeated\":true");
+        return super.isPlainSuccess(report);
+    }
+
+    @Override
+    protected Optional<Problem> problemIn(JsonNode report) {
         if (report.path("content_differs").asBoolean()) {
             isKeyReused = hasKeyOtherRecords = true;
             isOtherRecord = report.findValue("schema_id") == null;
-            String message = isOtherRecord ? OTHER_RECORD : OTHER_VERSION;
-            return Optional.of(new TidemarkException(message, 409, "", false, false));
-        }
-        if (report.has("warning") && !hasWarned) {
-            hasWarned = true;
-            Api.LOG.log(Level.WARNING, report.path("warning").asText());
+            return Optional.of(new Problem(isOtherRecord ? OTHER_RECORD : OTHER_VERSION, 409, Json.object(), false, false));
         }
         String name = report.path("error_name").asText();
         boolean isOtherNumber = name.equals("IDEMPOTENCY_KEY_REUSED");
         isKeyReused |= isOtherNumber;
         hasKeyOtherRecords |= isOtherNumber || name.equals("IDEMPOTENCY_KEY_HAS_RECORDS");
         hasMetEarlierCall |= hasKeyOtherRecords;
-        String kafkaError = report.path("kafka_error").asText();
-        return code == 200
-                ? Optional.empty()
-                : Optional.of(new TidemarkException(
-                        isOtherNumber ? OTHER_NUMBER : report.path("message").asText(),
-                        code / 100,
-                        kafkaError,
-                        code / 100 == 503 || kafkaError.equals("OPERATION_NOT_ATTEMPTED"),
-                        code / 100 == 500 || kafkaError.equals("REQUEST_TIMED_OUT"),
-                        report));
+        return super.problemIn(isOtherNumber ? ((ObjectNode) report).put("message", OTHER_NUMBER) : report);
     }
 
-    void fail(long number, NewRecord record, TidemarkException error) {
+    private void fail(Line line, Problem problem) {
+        fail(line.number(), NewRecord.decode(line.json()), problem);
+    }
+
+    private void fail(long number, NewRecord record, Problem problem) {
         failed.put(number, record);
-        if (!error.mayHaveApplied()) {
-            refused.put(number, error.reason());
+        if (!problem.mayHaveApplied()) {
+            refused.put(number, problem.message());
         }
-        if (cause.isEmpty()) {
-            cause = Optional.of(error);
-        }
+        cause = cause.or(() -> Optional.of(problem));
     }
 }

@@ -122,7 +122,7 @@ final class HandlersTest {
         }));
 
         while (acknowledged().isEmpty() && !working.isDone()) {
-            Api.sleep(Duration.ofMillis(10));
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
         }
         queue.stop();
         working.join();

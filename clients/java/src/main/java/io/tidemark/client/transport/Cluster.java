@@ -1,0 +1,29 @@
+package io.tidemark.client.transport;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.Map;
+
+/** The API as the client or a command calls it. Each of the two has its own patience, exceptions and words. */
+public interface Cluster {
+    /**
+     * Sends a write below the cluster. Returns its reports, also if they come with the status of an error. It is repeated
+     * after a lost answer only if it has an idempotency key.
+     *
+     * @param lines the number of records, or 0 for the route with lists
+     */
+    byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time);
+
+    /** Throws {@link #strangeAnswer} unless this is JSON. */
+    JsonNode parse(byte[] json);
+
+    RuntimeException strangeAnswer();
+
+    /** Says what an exception of a request means. */
+    Problem problemOf(RuntimeException failure);
+
+    /** Returns how long a request may take with all its retries. */
+    Duration timeout();
+
+    Duration pause(int attempt);
+}

@@ -1,0 +1,227 @@
+package io.tidemark.client.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Stores records that are encoded for the API: one request at a time, so that keys keep their order, and each with its own
+ * idempotency key. A call stops at the first record that is not stored. It returns all that are not known to be stored,
+ * with the cause first. One thread stores at a time.
+ */
+public class LineWriter {
+    public static final int MAX_RECORDS = 5000;
+
+    /** Kafka's default for a batch. A topic that allows less makes the requests smaller. */
+    public static final int BATCH_BYTES = 1 << 20;
+
+    public static final String KEY_HEADER = "Idempotency-Key";
+
+    protected static final int UNFINISHED_CHECK = 40901;
+
+    protected static final Problem UNSENT = new Problem("It was not sent, because an earlier record has failed.");
+
+    private static final String NOT_ATTEMPTED = "OPERATION_NOT_ATTEMPTED";
+
+    protected final Cluster api;
+    protected int batchBytes = BATCH_BYTES;
+
+    private final String path;
+    private final Consumer<String> onFirstWarning;
+    private boolean hasWarned;
+    private String lastReport = "";
+
+    /** @param size about what the record needs in a batch */
+    public record Line(long number, String json, int size) {}
+
+    /** @param thrown present if the whole request has failed */
+    public record Failure(Line line, Problem problem, Optional<RuntimeException> thrown) {
+        /** Returns whether the record has only failed because of another one. */
+        public boolean isInnocent() {
+            return problem.equals(UNSENT) || problem.kafkaError().equals(NOT_ATTEMPTED);
+        }
+
+        /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
+        public boolean blamesARecord() {
+            int status = problem.status();
+            return status == 413 || status == 422 || (status == 400 && problem.kafkaError().isEmpty());
+        }
+    }
+
+    public LineWriter(Cluster api, String topicPath, Consumer<String> onFirstWarning) {
+        this.api = api;
+        this.path = topicPath + "/records";
+        this.onFirstWarning = onFirstWarning;
+    }
+
+    public static long sizeOf(Collection<Line> lines) {
+        return lines.stream().mapToLong(Line::size).sum();
+    }
+
+    /** Returns the partition and the offset of the record that was stored last. */
+    public JsonNode lastReport() {
+        return api.parse(lastReport.getBytes(UTF_8));
+    }
+
+    /** Takes the records of one request. */
+    public List<Line> take(Deque<Line> waiting) {
+        List<Line> batch = new ArrayList<>();
+        long size = 0;
+        do {
+            size += waiting.getFirst().size();
+            batch.add(waiting.removeFirst());
+        } while (!waiting.isEmpty() && batch.size() < MAX_RECORDS && size + waiting.getFirst().size() <= batchBytes);
+        return batch;
+    }
+
+    public List<Failure> storeAll(Collection<Line> lines) {
+        Deque<Line> waiting = new ArrayDeque<>(lines);
+        List<Failure> failures = new ArrayList<>();
+        while (!waiting.isEmpty() && failures.isEmpty()) {
+            failures.addAll(storeBatch(take(waiting)));
+        }
+        failures.addAll(failed(waiting, UNSENT, Optional.empty()));
+        return failures;
+    }
+
+    private List<Failure> storeBatch(List<Line> lines) {
+        long endNanos = System.nanoTime() + api.timeout().toNanos();
+        List<Line> batch = lines;
+        for (int attempt = 1; ; attempt++) {
+            List<Failure> failures = send(batch, Duration.ofNanos(endNanos - System.nanoTime()));
+            batch = failures.stream().map(Failure::line).sorted(Comparator.comparingLong(Line::number)).toList();
+            boolean isKnown = failures.stream().noneMatch(failure -> failure.problem().mayHaveApplied());
+            if (isKnown && batch.size() > 1 && mayHalve(failures)) {
+                return halve(batch, failures);
+            }
+            long pauseNanos = api.pause(attempt).toNanos();
+            if (batch.isEmpty()
+                    || !isKnown
+                    || !failures.stream().allMatch(failure -> failure.thrown().isEmpty() && failure.problem().isTemporary())
+                    || pauseNanos >= endNanos - System.nanoTime()
+                    || Thread.currentThread().isInterrupted()) {
+                return failures;
+            }
+            LockSupport.parkNanos(pauseNanos);
+        }
+    }
+
+    protected boolean mayHalve(List<Failure> failures) {
+        return failures.stream().anyMatch(Failure::blamesARecord);
+    }
+
+    /** One bad record fails its whole batch. Halving finds it, and also finds the size that the topic allows. */
+    private List<Failure> halve(List<Line> batch, List<Failure> refusals) {
+        if (refusals.stream().anyMatch(failure -> failure.problem().status() == 413)) {
+            batchBytes = (int) Math.min(batchBytes, sizeOf(batch) / 2);
+        }
+        List<Failure> failures = storeAll(batch.subList(0, batch.size() / 2));
+        List<Line> rest = batch.subList(batch.size() / 2, batch.size());
+        failures.addAll(failures.isEmpty() ? storeAll(rest) : failed(rest, UNSENT, Optional.empty()));
+        return failures;
+    }
+
+    private List<Failure> send(List<Line> batch, Duration time) {
+        byte[] body = batch.stream().map(Line::json).collect(Collectors.joining()).getBytes(UTF_8);
+        try {
+            byte[] answer = api.write(path, nextHeaders(), body, batch.size(), time);
+            return failuresIn(batch, new String(answer, UTF_8).lines().toList());
+        } catch (RuntimeException e) {
+            return failed(batch, problemOf(e), Optional.of(e));
+        }
+    }
+
+    /**
+     * Stores all records or none, on a condition. Goes on after each unfinished check.
+     *
+     * @param entries the JSON of the lines, each with an id
+     */
+    public List<Failure> storeTogether(List<Line> batch, List<String> entries, ObjectNode condition) {
+        Map<String, String> headers = nextHeaders();
+        while (true) {
+            String body = "{\"entries\":[" + String.join(",", entries) + "],\"condition\":" + condition + "}";
+            try {
+                JsonNode answer = api.parse(api.write(path + ":batch", headers, body.getBytes(UTF_8), 0, api.timeout()));
+                JsonNode stored = answer.path("successes");
+                stored.forEach(report -> ((ObjectNode) report).put("error_code", 200));
+                JsonNode reports = stored.isEmpty() ? answer.path("failures") : stored;
+                return failuresIn(batch, reports.valueStream().map(JsonNode::toString).toList());
+            } catch (RuntimeException e) {
+                Problem problem = problemOf(e);
+                if (problem.code() != UNFINISHED_CHECK) {
+                    return failed(batch, problem, Optional.of(e));
+                }
+                condition.remove("end_offset");
+                condition.putArray("end_offsets").add(((ObjectNode) problem.body()).retain("partition_id", "offset"));
+            }
+        }
+    }
+
+    /** Returns the idempotency key of the next request. With it, a request stores all of its records or none. */
+    protected Map<String, String> nextHeaders() {
+        return Map.of(KEY_HEADER, UUID.randomUUID().toString());
+    }
+
+    protected Problem problemOf(RuntimeException failure) {
+        return api.problemOf(failure);
+    }
+
+    private static List<Failure> failed(Collection<Line> lines, Problem problem, Optional<RuntimeException> thrown) {
+        return lines.stream().map(line -> new Failure(line, problem, thrown)).toList();
+    }
+
+    private List<Failure> failuresIn(List<Line> batch, List<String> reports) {
+        if (reports.size() != batch.size()) {
+            throw api.strangeAnswer();
+        }
+        List<Failure> failures = new ArrayList<>();
+        for (int i = 0; i < batch.size(); i++) {
+            Line line = batch.get(i);
+            lastReport = reports.get(i);
+            if (!isPlainSuccess(lastReport)) {
+                problemIn(lastReport()).ifPresent(problem -> failures.add(new Failure(line, problem, Optional.empty())));
+            }
+        }
+        failures.sort(Comparator.comparing(Failure::isInnocent));
+        return failures;
+    }
+
+    /** Spares most reports the parser. */
+    protected boolean isPlainSuccess(String report) {
+        return report.startsWith("{\"error_code\":200,") && !report.contains("\"warning\":");
+    }
+
+    protected Optional<Problem> problemIn(JsonNode report) {
+        int code = report.path("error_code").asInt();
+        if (code == 0) {
+            throw api.strangeAnswer();
+        }
+        if (report.has("warning") && !hasWarned) {
+            hasWarned = true;
+            onFirstWarning.accept(report.path("warning").asText());
+        }
+        String kafkaError = report.path("kafka_error").asText();
+        return code == 200
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        report.path("message").asText(),
+                        code / 100,
+                        report,
+                        code / 100 == 503 || kafkaError.equals(NOT_ATTEMPTED),
+                        code / 100 == 500 || kafkaError.equals("REQUEST_TIMED_OUT")));
+    }
+}
