@@ -10,9 +10,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,9 +21,9 @@ import java.util.Optional;
  * @param progress a JSON object with the fields that say how far the read is
  */
 public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
-    private static final int LOG_APPEND_TIME = 1;
-    private static final int ABORTED = 2;
-    private static final int TOO_LARGE = 4;
+    static final int LOG_APPEND_TIME = 1;
+    static final int ABORTED = 2;
+    static final int TOO_LARGE = 4;
 
     /** Partition, offset, timestamp, flags, and the number of headers. */
     private static final int RECORD_FRAME_BYTES = 4 + 8 + 8 + 1 + 4;
@@ -54,21 +52,6 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
         return Bytes.wrap(page.array());
     }
 
-    /** Returns empty unless the bytes are such a page. The records share the bytes. */
-    public static Optional<BinaryRangePage> decode(Bytes page) {
-        ByteBuffer rest = page.asByteBuffer();
-        try {
-            Bytes progress = getField(page, rest).orElse(Bytes.EMPTY);
-            List<RangeRecord> records = new ArrayList<>();
-            while (rest.hasRemaining()) {
-                records.add(getRecord(page, rest));
-            }
-            return Optional.of(new BinaryRangePage(progress, records));
-        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            return Optional.empty();
-        }
-    }
-
     private static void putRecord(ByteBuffer page, RangeRecord found) {
         StoredRecord record = found.record();
         int flags = (found.timestampType() == TimestampType.LOG_APPEND_TIME ? LOG_APPEND_TIME : 0)
@@ -87,42 +70,12 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
         }
     }
 
-    private static RangeRecord getRecord(Bytes page, ByteBuffer rest) {
-        int partition = rest.getInt();
-        long offset = rest.getLong();
-        long timestampMs = rest.getLong();
-        int flags = rest.get();
-        Optional<Bytes> key = getField(page, rest);
-        Optional<Bytes> value = getField(page, rest);
-        List<RecordHeader> headers = new ArrayList<>();
-        for (int left = rest.getInt(); left > 0; left--) {
-            headers.add(
-                    new RecordHeader(getField(page, rest).orElse(Bytes.EMPTY).utf8(), getField(page, rest)));
-        }
-        return new RangeRecord(
-                partition,
-                new StoredRecord(offset, timestampMs, key, value, headers),
-                (flags & LOG_APPEND_TIME) != 0 ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                (flags & ABORTED) != 0,
-                (flags & TOO_LARGE) != 0);
-    }
-
     private static void putField(ByteBuffer page, Optional<Bytes> field) {
         if (field.isPresent()) {
             page.putInt(field.get().size()).put(field.get().toByteArray());
         } else {
             page.putInt(-1);
         }
-    }
-
-    private static Optional<Bytes> getField(Bytes page, ByteBuffer rest) {
-        int length = rest.getInt();
-        if (length == -1) {
-            return Optional.empty();
-        }
-        Bytes field = page.slice(rest.position(), length);
-        rest.position(rest.position() + length);
-        return Optional.of(field);
     }
 
     private static long sizeOf(StoredRecord record) {

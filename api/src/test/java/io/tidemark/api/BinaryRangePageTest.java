@@ -35,13 +35,14 @@ class BinaryRangePageTest {
                                 0, StoredRecord.withoutContent(8, -1), TimestampType.CREATE_TIME, false, true)));
 
         assertThat(page.encode()).isEqualTo(ENCODED);
-        assertThat(BinaryRangePage.decode(ENCODED)).hasValue(page);
+        assertThat(BinaryRangePages.decode(ENCODED)).hasValue(page);
     }
 
     @Test
     void jsonAndACutRecordAreNoPage() {
-        assertThat(BinaryRangePage.decode(Bytes.utf8("{\"kind\":\"KafkaRecordPage\"}")))
+        assertThat(BinaryRangePages.decode(Bytes.utf8("{\"kind\":\"KafkaRecordPage\"}")))
                 .isEmpty();
-        assertThat(BinaryRangePage.decode(ENCODED.slice(0, ENCODED.size() - 1))).isEmpty();
+        assertThat(BinaryRangePages.decode(ENCODED.slice(0, ENCODED.size() - 1)))
+                .isEmpty();
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.api.ApiFactory;
 import io.tidemark.api.BinaryRangePage;
+import io.tidemark.api.BinaryRangePages;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.delivery.LambdaKafkaEventCodec;
@@ -205,7 +206,7 @@ class PagesOfRecordsTest {
                         TOPIC + "/records:read",
                         Map.of("content-type", JSON, "accept", OCTETS),
                         StrictJsonMapper.text(Map.of("page_token", token))));
-                BinaryRangePage page = BinaryRangePage.decode(answer.body()).orElseThrow();
+                BinaryRangePage page = BinaryRangePages.decode(answer.body()).orElseThrow();
                 add(read, page.records().stream().map(RangeRecord::record).toList());
                 token = StrictJsonMapper.read(page.progress().utf8())
                         .path("next_page_token")

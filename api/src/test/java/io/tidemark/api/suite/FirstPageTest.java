@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.BinaryRangePage;
+import io.tidemark.api.BinaryRangePages;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RangePageJson;
@@ -76,7 +76,7 @@ abstract class FirstPageTest {
                 "{\"partition\":[1,2]}");
 
         String progress =
-                BinaryRangePage.decode(answer.body()).orElseThrow().progress().utf8();
+                BinaryRangePages.decode(answer.body()).orElseThrow().progress().utf8();
         assertThat(ends(StrictJsonMapper.read(progress))).containsExactly("1:1", "2:0");
     }
 
@@ -197,7 +197,7 @@ abstract class FirstPageTest {
                         .requiredAt("/data/0/at_most")
                         .asInt())
                 .isZero();
-        assertThat(BinaryRangePage.decode(api.send("POST", RECORDS + ":read", binary, "{\"partition\":[2]}")
+        assertThat(BinaryRangePages.decode(api.send("POST", RECORDS + ":read", binary, "{\"partition\":[2]}")
                                 .body())
                         .orElseThrow()
                         .records())

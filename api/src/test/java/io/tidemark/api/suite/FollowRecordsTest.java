@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.api.BinaryRangePage;
+import io.tidemark.api.BinaryRangePages;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.metered.MeteredItemStore;
@@ -120,7 +120,7 @@ abstract class FollowRecordsTest {
                 Map.of("content-type", "application/json", "accept", "application/octet-stream"),
                 "{\"follow\":true,\"page_token\":\"latest\",\"max_wait_ms\":1}");
 
-        assertThat(BinaryRangePage.decode(answer.body())
+        assertThat(BinaryRangePages.decode(answer.body())
                         .orElseThrow()
                         .progress()
                         .utf8())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.BinaryRangePage;
+import io.tidemark.api.BinaryRangePages;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ abstract class TimeRangeRoutesTest {
                 Map.of("content-type", "application/json", "accept", "application/octet-stream"),
                 "{\"limit\":3}");
 
-        BinaryRangePage page = BinaryRangePage.decode(answer.body()).orElseThrow();
+        BinaryRangePage page = BinaryRangePages.decode(answer.body()).orElseThrow();
         assertThat(page.records())
                 .extracting(found ->
                         found.partition() + found.record().value().orElseThrow().utf8())

@@ -43,8 +43,12 @@ public record ApiCall(String method, String path, Map<String, String> headers, B
     }
 
     public ApiCall withHeader(String name, String value) {
+        return withHeaders(Map.of(name, value));
+    }
+
+    public ApiCall withHeaders(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(headers);
-        all.put(name, value);
+        all.putAll(more);
         return new ApiCall(method, path, all, body, isRepeatable);
     }
 

@@ -1,23 +1,21 @@
 package io.tidemark.cli.client;
 
-import io.tidemark.client.transport.LineWriter;
-import io.tidemark.client.transport.Problem;
-import io.tidemark.client.transport.Cluster;
 import static io.tidemark.client.transport.Endpoints.CLUSTERS;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.client.Tidemark;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.transport.Cluster;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
 import io.tidemark.client.transport.HttpTransport.Answer;
+import io.tidemark.client.transport.LineWriter;
+import io.tidemark.client.transport.Problem;
 import io.tidemark.client.transport.Proxies;
 import io.tidemark.client.transport.Retrier;
 import io.tidemark.client.transport.Retrier.Outcome;
@@ -51,11 +49,6 @@ public final class ApiClient implements Cluster {
     private static final Duration OUTAGE_TIME = Duration.ofSeconds(75);
 
     private static final int OVER_QUOTA = 42901;
-
-    /** Keeps all digits of a number, because a command can send a part of an answer back, such as a filter. */
-    private final ObjectMapper mapper = new ObjectMapper()
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
     private final AtomicBoolean hasWaitedForQuota;
     private final Retrier retrier;
@@ -278,7 +271,7 @@ public final class ApiClient implements Cluster {
     @Override
     public JsonNode parse(byte[] json) {
         try {
-            return mapper.readTree(json);
+            return Page.JSON.readTree(json);
         } catch (IOException e) {
             throw strangeAnswer();
         }
@@ -375,7 +368,7 @@ public final class ApiClient implements Cluster {
 
     private JsonNode errorIn(byte[] body) {
         try {
-            return mapper.readTree(body);
+            return Page.JSON.readTree(body);
         } catch (IOException e) {
             return MissingNode.getInstance();
         }

@@ -2,20 +2,21 @@ package io.tidemark.cli.load;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.BinaryRangePage;
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
-import io.tidemark.range.RangeRecord;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.StoredRecord;
+import io.tidemark.record.RecordHeader;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -117,14 +118,11 @@ final class DoubledRecords {
 
     private void compareChunk() {
         if (!newLines.isEmpty()) {
-            found = search(times.first(), times.last(), candidate -> {
-                StoredRecord stored = candidate.record();
+            found = search(times.first(), times.last(), stored -> {
                 if (!times.contains(stored.timestampMs())) {
                     return Optional.empty();
                 }
-                String hash = hash(
-                        candidate.partition(),
-                        new NewRecord(stored.timestampMs(), stored.key(), stored.value(), stored.headers()));
+                String hash = hash(stored.partition(), asWritten(stored));
                 return Optional.ofNullable(newLines.get(hash))
                         .filter(line -> loadedCopies.merge(hash, -1, Integer::sum) < 0);
             });
@@ -134,6 +132,21 @@ final class DoubledRecords {
         times.clear();
     }
 
+    private static NewRecord asWritten(ReadRecord stored) {
+        List<RecordHeader> headers = stored.headers()
+                .valueStream()
+                .map(header -> new RecordHeader(
+                        header.path("name").asText(),
+                        Optional.ofNullable(header.path("value").textValue())
+                                .map(base64 -> Bytes.wrap(Base64.getDecoder().decode(base64)))))
+                .toList();
+        return new NewRecord(
+                stored.timestampMs(),
+                stored.key().stored().map(Bytes::wrap),
+                stored.value().stored().map(Bytes::wrap),
+                headers);
+    }
+
     private String hash(int partition, NewRecord record) {
         RecordHashes hashes = new RecordHashes(comparesPartitions ? Integer.toString(partition) : "");
         hashes.add(new InputRecord(0, asLoaded.apply(record), true));
@@ -141,7 +154,7 @@ final class DoubledRecords {
     }
 
     /** Returns the first result for a stored record of these times. An open transaction must hide none of them. */
-    private Optional<Long> search(long firstMs, long lastMs, Function<RangeRecord, Optional<Long>> match) {
+    private Optional<Long> search(long firstMs, long lastMs, Function<ReadRecord, Optional<Long>> match) {
         ObjectNode query = JsonNodeFactory.instance
                 .objectNode()
                 .put("isolation_level", "read_uncommitted")
@@ -153,22 +166,17 @@ final class DoubledRecords {
         if (lastMs < LAST_BOUND_MS) {
             query.put("to", Instant.ofEpochMilli(Math.max(0, lastMs) + 1).toString());
         }
+        TopicPages.FORMATS.forEach(query::put);
         while (true) {
-            ApiCall call = ApiCall.json("POST", ApiCall.topicPath(topic.name()) + "/records:read", query);
-            BinaryRangePage page = BinaryRangePage.decode(
-                            Bytes.wrap(api.bytes(call.repeatable().withHeader("Accept", "application/octet-stream"))))
-                    .orElseThrow(() -> new CommandFailure("The answer is not a list of records."));
+            Page page = new TopicPages(api, topic.name(), /* isRaw= */ true).fetch(query);
             Optional<Long> result = page.records().stream()
-                    .filter(record -> !record.isAborted())
+                    .filter(record -> !record.others().has("aborted"))
                     .flatMap(record -> match.apply(record).stream())
                     .findFirst();
-            String token = api.parse(page.progress().toByteArray())
-                    .path("next_page_token")
-                    .asText();
-            if (result.isPresent() || token.isEmpty()) {
+            if (result.isPresent() || page.isLast()) {
                 return result;
             }
-            query.put("page_token", token);
+            query.put("page_token", page.nextToken().orElseThrow());
         }
     }
 }

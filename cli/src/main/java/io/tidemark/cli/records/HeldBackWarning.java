@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -14,16 +13,6 @@ final class HeldBackWarning {
     private static final int MAX_NAMED = 10;
 
     private final SortedMap<Integer, Long> offsets = new TreeMap<>();
-
-    /** Takes an answer of a read or a histogram. */
-    void add(JsonNode answer) {
-        for (JsonNode held : answer.path("held_back")) {
-            if (held.path("may_be_in_range").asBoolean()) {
-                offsets.put(
-                        held.path("partition_id").asInt(), held.path("offsets").asLong());
-            }
-        }
-    }
 
     void add(List<PartitionTail> partitions) {
         partitions.stream()

@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -10,12 +11,15 @@ import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
-import io.tidemark.client.split.SplitRead;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.split.SplitPages;
+import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -186,39 +190,46 @@ public final class HistogramCommand implements Runnable {
                         times.zone().getId()))
                 .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
         query.putAll(conditions.parameters());
-        String path = range.source.path() + "/histogram";
-        int maxParallel = parallel.requests;
-        try (Progress progress = new Progress(spec.commandLine().getErr())) {
-            while (true) {
-                ApiClient client = query.containsKey("page_token") ? api.patient() : api;
-                JsonNode histogram = client.json(ApiCall.get(path, query));
-                UncomparedWarning.requireDecimalMark(histogram);
-                heldBack.add(histogram);
-                if (!histogram.has("next_page_token") || (!isSearch() && !exact)) {
-                    return histogram;
-                }
-                if (!query.containsKey("page_token")) {
-                    KeyIndexHint.afterLongScan(api, range.source, conditions)
-                            .ifPresent(spec.commandLine().getErr()::println);
-                }
-                if (SplitRead.isWorthIt(histogram, 0, Long.MAX_VALUE, maxParallel)) {
-                    SplitProgress bytes =
-                            new SplitProgress(progress, spec.commandLine().getErr());
-                    Optional<JsonNode> counted = new HistogramSplits(api.withoutRetries(), path, query)
-                            .count(
-                                    histogram,
-                                    parallel.requests,
-                                    (sum, now) -> progress.show(() -> "counting: " + (total(histogram) + total(sum))
-                                            + " records" + bytes.describe(now.get())));
-                    if (counted.isPresent()) {
-                        return counted.get();
-                    }
-                    maxParallel = 1;
-                }
-                query.put("page_token", histogram.path("next_page_token").asText());
-                progress.show(() -> "counting: " + total(histogram) + " records");
+        ObjectNode request = JsonNodeFactory.instance.objectNode();
+        query.forEach(request::put);
+        Page page = fetchInChain(api, request);
+        if (page.isLast() || (!isSearch() && !exact)) {
+            return page.fields();
+        }
+        PrintWriter err = spec.commandLine().getErr();
+        KeyIndexHint.afterLongScan(api, range.source, conditions).ifPresent(err::println);
+        HistogramSum ofSplits = new HistogramSum(page.fields());
+        SplitPages.Route route = (next, headers) -> fetch(api.withoutRetries(), next, headers);
+        try (Progress progress = new Progress(err);
+                SplitPages splits = new SplitPages(api, route, /* addsUp= */ true, parallel.requests)) {
+            SplitProgress bytes = new SplitProgress(progress, err);
+            for (long ofChain = 0; !page.isLast(); ) {
+                ofChain = Math.max(ofChain, total(page.fields()));
+                long counted = ofChain + total(ofSplits.sum);
+                progress.show(() -> "counting: " + counted + " records"
+                        + splits.progress().map(bytes::describe).orElse(""));
+                splits.offer(page, request.put("page_token", page.nextToken().orElseThrow()), Map.of(), Long.MAX_VALUE);
+                page = splits.next(Long.MAX_VALUE).orElseGet(() -> fetchInChain(api.patient(), request));
+                page.lastAnswers().forEach(ofSplits::add);
             }
         }
+        return page.lastAnswers().isEmpty() ? page.fields() : ofSplits.sum;
+    }
+
+    private Page fetchInChain(ApiClient api, ObjectNode request) {
+        Page page = fetch(api, request, Map.of());
+        UncomparedWarning.requireDecimalMark(page.fields());
+        heldBack.add(page.heldBack());
+        return page;
+    }
+
+    private Page fetch(ApiClient api, ObjectNode request, Map<String, String> headers) {
+        Map<String, String> query = new LinkedHashMap<>();
+        request.forEachEntry((name, value) -> query.put(name, value.asText()));
+        byte[] answer =
+                api.bytes(ApiCall.get(range.source.path() + "/histogram", query).withHeaders(headers));
+        // The tree of the buckets is much larger than their text.
+        return new Page(api.parse(answer), List.of(), 4L * answer.length);
     }
 
     private static long total(JsonNode histogram) {

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.TopicPages;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -29,14 +32,14 @@ final class NewestRecords {
         this.api = api;
         this.source = source;
         range.forEach(query::put);
-        RecordPage.FORMATS.forEach(query::put);
+        TopicPages.FORMATS.forEach(query::put);
         Optional.ofNullable(conditions.parameters().get("decimal_mark"))
                 .ifPresent(mark -> query.put("decimal_mark", mark));
     }
 
     RecordSample sample() {
         if (sample.isEmpty()) {
-            RecordPage page = read(query.put("limit", RECORDS));
+            Page page = read(query.put("limit", RECORDS));
             isRangeEmpty = page.records().isEmpty() && !page.fields().has("next_page_token");
             isWholeRange = !page.fields().has("next_page_token");
             sample = Optional.of(
@@ -61,7 +64,7 @@ final class NewestRecords {
     }
 
     /** Asks the API about the times of the sample. Unless it is sorted by time, most other records may have them too. */
-    Optional<RecordPage> findInSample(String path, ArrayNode allowed) {
+    Optional<Page> findInSample(String path, ArrayNode allowed) {
         LongSummaryStatistics times =
                 sample().records().stream().mapToLong(ReadRecord::timestampMs).summaryStatistics();
         if (!mayScan && !isWholeRange && !sample().isSortedByTime()) {
@@ -78,7 +81,7 @@ final class NewestRecords {
     }
 
     /** Looks for one record, as far back as one request gets. */
-    Optional<RecordPage> find(String path, ArrayNode allowed) {
+    Optional<Page> find(String path, ArrayNode allowed) {
         return mayScan ? Optional.of(read(probe(path, allowed))) : Optional.empty();
     }
 
@@ -88,7 +91,7 @@ final class NewestRecords {
         return probe;
     }
 
-    private RecordPage read(JsonNode body) {
-        return RecordPage.parse(api.bytes(source.read(body)));
+    private Page read(JsonNode body) {
+        return new TopicPages(api, source.topic, /* isRaw= */ false).fetch(body);
     }
 }

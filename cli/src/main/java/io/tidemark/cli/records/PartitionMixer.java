@@ -1,6 +1,7 @@
 package io.tidemark.cli.records;
 
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.client.page.ReadRecord;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

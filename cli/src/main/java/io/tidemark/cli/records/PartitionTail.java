@@ -5,7 +5,10 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import io.tidemark.topic.DroppedOffsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -114,7 +117,7 @@ final class PartitionTail {
     private Deque<ReadRecord> lastBetween(long from, long to, int count) {
         Deque<ReadRecord> found = new ArrayDeque<>();
         for (long offset = from; offset < to; ) {
-            RecordPage page = fetch(offset, Map.of("limit", Long.toString(Math.min(to - offset, Integer.MAX_VALUE))));
+            Page page = fetch(offset, Map.of("limit", Long.toString(Math.min(to - offset, Integer.MAX_VALUE))));
             page.records().stream().filter(record -> record.offset() < to).forEach(found::add);
             while (found.size() > count) {
                 found.remove();
@@ -126,26 +129,26 @@ final class PartitionTail {
 
     /** Returns the records that are new since the last call. Waits for them at most this long. */
     List<ReadRecord> next(Duration wait) {
-        RecordPage page = fetch(next, Map.of("max_wait_ms", Long.toString(wait.toMillis())));
+        Page page = fetch(next, Map.of("max_wait_ms", Long.toString(wait.toMillis())));
         next = page.fields().path("next_offset").asLong();
         return page.records();
     }
 
     /** Returns the next records, but none beyond the end. */
     List<ReadRecord> nextBeforeEnd(int maxBytes) {
-        RecordPage page = fetch(next, Map.of("max_bytes", Integer.toString(maxBytes)));
+        Page page = fetch(next, Map.of("max_bytes", Integer.toString(maxBytes)));
         next = Math.min(end, page.fields().path("next_offset").asLong());
         return page.records().stream().filter(record -> record.offset() < end).toList();
     }
 
-    private RecordPage fetch(long offset, Map<String, String> more) {
-        Map<String, String> query = new TreeMap<>(RecordPage.FORMATS);
+    private Page fetch(long offset, Map<String, String> more) {
+        Map<String, String> query = new TreeMap<>(TopicPages.FORMATS);
         query.putAll(filter.parameters());
         query.put("offset", Long.toString(offset));
         query.put("isolation_level", source.isolation());
         query.putAll(more);
         try {
-            return RecordPage.parse(
+            return TopicPages.parse(
                     api.bytes(ApiCall.get(source.path() + "/partitions/" + partition + "/records", query)));
         } catch (ApiRefusal e) {
             throw e.status() == 414

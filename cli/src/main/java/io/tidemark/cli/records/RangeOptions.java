@@ -4,6 +4,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.TypedTimes;
+import io.tidemark.client.page.ReadRecord;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;

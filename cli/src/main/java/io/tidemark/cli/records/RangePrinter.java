@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -98,23 +100,25 @@ final class RangePrinter {
         long count = 0;
         try (Progress progress = new Progress(err);
                 RangePages pages = new RangePages(
-                        api, range, place.map(ReadPlace::seenBefore).orElse(Map.of()), maxParallel)) {
+                        api,
+                        range,
+                        place.flatMap(ReadPlace::token).or(() -> firstToken),
+                        limit,
+                        place.map(ReadPlace::seenBefore).orElse(Map.of()),
+                        maxParallel)) {
             SplitProgress bytes = new SplitProgress(progress, err);
-            pages.begin(place.flatMap(ReadPlace::token).or(() -> firstToken), limit);
             place.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
             for (boolean goesOn = true; goesOn; ) {
-                RecordPage page = pages.take(limit - count);
+                Page page = pages.take(limit - count);
                 UncomparedWarning.requireDecimalMark(page.fields());
                 isCompacted |= isFirstQuery && page.fields().has("compacted");
                 List<ReadRecord> records =
                         page.records().stream().limit(limit - count).toList();
                 long read = count += records.size();
-                boolean isCaughtUp = page.fields().path("caught_up").asBoolean();
-                goesOn = page.fields().has("next_page_token")
-                        && read < limit
-                        && (follows || !isCaughtUp || !knowsTheEnd);
+                boolean isCaughtUp = page.isCaughtUp();
+                goesOn = page.nextToken().isPresent() && read < limit && (follows || !isCaughtUp || !knowsTheEnd);
                 knowsTheEnd |= isCaughtUp;
-                hasEnded = !page.fields().has("next_page_token")
+                hasEnded = page.nextToken().isEmpty()
                         && records.size() == page.records().size();
                 if (goesOn) {
                     pages.askAfter(page, limit - read, isCaughtUp && follows ? POLL_PAUSE : Duration.ZERO);
@@ -124,7 +128,7 @@ final class RangePrinter {
                 if (isFirstQuery) {
                     uncompared.add(page.fields());
                 }
-                heldBack.add(page.fields());
+                heldBack.add(page.heldBack());
                 // A read that follows has no end, and the next program of a pipe can end this one.
                 if ((isCaughtUp && follows) || (read > 0 && !Terminal.showsOutput())) {
                     hints.ifPresent(own -> own.print(read > 0));
@@ -132,13 +136,7 @@ final class RangePrinter {
                 // A run that is stopped inside a page has passed its losses, so they come first.
                 reportLosses(page.fields());
                 if (place.isPresent()) {
-                    place.get()
-                            .move(
-                                    page.fields(),
-                                    records,
-                                    records.size() == page.records().size(),
-                                    pages.passed(),
-                                    this::print);
+                    place.get().move(page, records, this::print);
                 } else {
                     goesOn &= sink.test(records);
                 }
@@ -147,7 +145,7 @@ final class RangePrinter {
                     KeyIndexHint.afterLongScan(api, selection.source(), selection.conditions())
                             .ifPresent(err::println);
                 }
-                if (!follows || pages.isSplit()) {
+                if (!follows || pages.progress().isPresent()) {
                     progress.show(() -> "reading: " + read + " records"
                             + pages.progress().map(bytes::describe).orElse(""));
                 }
@@ -162,7 +160,7 @@ final class RangePrinter {
         printed += records.size();
         printer.print(records);
         records.stream()
-                .filter(record -> record.flags().contains("too_large"))
+                .filter(ReadRecord::isTooLarge)
                 .forEach(record -> reportGap("partition " + record.partition() + ": the record at offset "
                         + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
         return true;

@@ -11,8 +11,10 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.client.page.ReadRecord;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -322,7 +324,7 @@ public final class ReadCommand implements Runnable {
             Optional<ReadPlace> place) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", newest ? "newest" : order);
         selected.forEach(query::put);
-        RecordPage.FORMATS.forEach(query::put);
+        TopicPages.FORMATS.forEach(query::put);
         // Only a read that follows has a token at its end.
         if (follow || place.isPresent()) {
             query.put("follow", true);

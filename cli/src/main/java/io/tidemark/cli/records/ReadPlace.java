@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -158,39 +160,25 @@ final class ReadPlace implements AutoCloseable {
         return seenBefore;
     }
 
-    /**
-     * Prints records, and moves behind them.
-     *
-     * @param isWhole whether the records are all that the page has left
-     * @param passed offsets that the whole page has passed
-     */
-    void move(
-            JsonNode page,
-            List<ReadRecord> records,
-            boolean isWhole,
-            Map<Integer, Long> passed,
-            Consumer<List<ReadRecord>> print) {
+    /** Prints the first records of a page, or all, and moves behind them. */
+    void move(Page page, List<ReadRecord> records, Consumer<List<ReadRecord>> print) {
         for (int from = 0; from == 0 || from < records.size(); from += RECORDS_AT_ONCE) {
             int to = Math.min(records.size(), from + RECORDS_AT_ONCE);
-            step(page, records.subList(from, to), isWhole && to == records.size(), passed, print);
+            step(
+                    page,
+                    records.subList(from, to),
+                    /* isWhole= */ to == page.records().size(),
+                    print);
         }
     }
 
-    private void step(
-            JsonNode page,
-            List<ReadRecord> records,
-            boolean isWhole,
-            Map<Integer, Long> passed,
-            Consumer<List<ReadRecord>> print) {
+    private void step(Page page, List<ReadRecord> records, boolean isWhole, Consumer<List<ReadRecord>> print) {
         printing.lock();
         try {
-            if (page.has("end_offsets")) {
-                place.put("held_back", page.findValuesAsText("may_be_in_range").contains("true"))
-                        .put("ends_early", isEndAhead());
+            if (page.fields().has("end_offsets")) {
+                place.put("held_back", !page.heldBack().isEmpty()).put("ends_early", isEndAhead());
             }
-            if (page.has("page_token")) {
-                place.put("token", page.path("page_token").asText()).put("caught_up", false);
-            }
+            page.token().ifPresent(token -> place.put("token", token).put("caught_up", false));
             if (savedAtNanos.isEmpty()) {
                 save();
             }
@@ -198,10 +186,10 @@ final class ReadPlace implements AutoCloseable {
             Map<Integer, Long> last = new HashMap<>();
             records.forEach(record -> last.put(record.partition(), record.offset()));
             if (isWhole) {
-                passed.forEach((partition, offset) -> last.merge(partition, offset, Math::max));
-                place.put("finished", page.path("caught_up").asBoolean() && isCompleteAtNextEnd())
-                        .put("token", page.path("next_page_token").textValue())
-                        .put("caught_up", page.path("caught_up").asBoolean());
+                page.passed().forEach((partition, offset) -> last.merge(partition, offset, Math::max));
+                place.put("finished", page.isCaughtUp() && isCompleteAtNextEnd())
+                        .put("token", page.nextToken().orElse(null))
+                        .put("caught_up", page.isCaughtUp());
             }
             ObjectNode seen = place.put("has_printed", true).withObjectProperty("seen");
             last.forEach((partition, offset) -> seen.put(

@@ -6,8 +6,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.search.Condition;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ final class RecordFields {
         String path = Condition.fullPath(name);
         List<String> found = new ArrayList<>();
         if (path.startsWith("headers.")) {
-            for (JsonNode header : StrictJsonMapper.read(record.headers())) {
+            for (JsonNode header : record.headers()) {
                 if (path.equals("headers." + header.path("name").asText())) {
                     boolean isBinary = !header.has("text") && header.hasNonNull("value");
                     found.add(String.valueOf(
@@ -37,9 +38,11 @@ final class RecordFields {
                 }
             }
         } else {
-            ReadRecord.Payload part = path.startsWith("key") ? record.key() : record.value();
+            Payload part = path.startsWith("key") ? record.key() : record.value();
             if (!path.contains(".")) {
-                return part.data().map(any -> TextNode.valueOf(part.shown()).toString());
+                return part.isNull()
+                        ? Optional.empty()
+                        : Optional.of(TextNode.valueOf(part.shown()).toString());
             }
             String text = part.shown();
             try (JsonParser json = JSON.createParser(text)) {

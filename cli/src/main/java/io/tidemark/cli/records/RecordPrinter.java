@@ -10,7 +10,9 @@ import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
-import io.tidemark.cli.records.ReadRecord.Payload;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
+import io.tidemark.record.Bytes;
 import io.tidemark.topic.NearestName;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -201,12 +203,12 @@ final class RecordPrinter {
 
     private static String shownValue(ReadRecord record) {
         return record.flags().stream().map(flag -> "(" + flag + ") ").collect(Collectors.joining())
-                + (record.value().data().isEmpty() && record.flags().isEmpty()
+                + (record.value().isNull() && record.flags().isEmpty()
                         ? "(null)"
                         : record.value().shown())
                 + record.value()
                         .decoded()
-                        .flatMap(ReadRecord.Decoded::error)
+                        .flatMap(Payload.Decoded::error)
                         .map(error -> " (not decoded: " + error + ")")
                         .orElse("");
     }
@@ -232,7 +234,7 @@ final class RecordPrinter {
         if (isTerminal) {
             Arrays.stream(value.shown().split("\r?\n", -1)).forEach(this::line);
         } else {
-            out.line(value.bytes());
+            out.line(Bytes.wrap(value.bytes()));
         }
     }
 
@@ -264,7 +266,7 @@ final class RecordPrinter {
         json.append(",\"timestamp_type\":\"")
                 .append(record.timestampType())
                 .append("\",\"headers\":")
-                .append(record.headers());
+                .append(record.headers().isEmpty() ? "[]" : record.headers());
         append(json.append(",\"key\":"), record.key());
         append(json.append(",\"value\":"), record.value());
         record.key().decoded().ifPresent(key -> json.append(",\"decoded_key\":").append(key.json()));
@@ -275,7 +277,7 @@ final class RecordPrinter {
 
     private static void append(StringBuilder json, Payload payload) {
         Optional<String> text = payload.text();
-        if (payload.data().isEmpty()) {
+        if (payload.isNull()) {
             json.append("{\"type\":\"BINARY\",\"data\":null}");
         } else if (text.isPresent() && isJsonOnOneLine(text.get())) {
             json.append("{\"type\":\"JSON\",\"data\":").append(text.get()).append('}');

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,15 +28,19 @@ final class RecordSample {
     RecordSample(List<ReadRecord> records) {
         this.records = records;
         for (ReadRecord record : records) {
-            record.key().data().ifPresent(any -> add("key", parse(record.key().shown())));
-            record.value()
-                    .data()
-                    .ifPresent(any -> add("value", parse(record.value().shown())));
-            for (JsonNode header : parse(record.headers())) {
+            add("key", record.key());
+            add("value", record.value());
+            for (JsonNode header : record.headers()) {
                 add(
                         "headers." + header.path("name").asText(),
                         parse(header.path("text").asText()));
             }
+        }
+    }
+
+    private void add(String path, Payload payload) {
+        if (!payload.isNull()) {
+            add(path, parse(payload.shown()));
         }
     }
 
@@ -73,9 +79,7 @@ final class RecordSample {
 
     /** Returns whether all values are JSON objects without a schema. The API then sees no other fields in them. */
     boolean isPlainJson() {
-        return records.stream()
-                        .allMatch(record -> record.key().decoded().isEmpty()
-                                && record.value().decoded().isEmpty())
+        return records.stream().noneMatch(ReadRecord::isDecoded)
                 && valuesAt("value").stream().allMatch(JsonNode::isObject);
     }
 

@@ -8,6 +8,8 @@ import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import io.tidemark.topic.NearestName;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -178,7 +180,7 @@ final class SearchHints {
         if (values.length == 1 || condition.isKey() || !condition.text().equals(condition.typed())) {
             return Optional.empty();
         }
-        Optional<RecordPage> whole = newest.find(condition.path(), condition.allowedText(conditions.ignoresCase));
+        Optional<Page> whole = newest.find(condition.path(), condition.allowedText(conditions.ignoresCase));
         if (whole.map(page -> !page.records().isEmpty())
                 .orElseGet(() -> newest.sample()
                         .textsAt(Condition.fullPath(condition.path()))
@@ -341,7 +343,7 @@ final class SearchHints {
                 .map(ReadRecord::key)
                 .filter(key -> key.decoded().isEmpty()
                         && key.text().filter(text -> text.matches("\\P{Cc}*")).isEmpty())
-                .map(key -> key.bytes().size())
+                .map(key -> key.bytes().length)
                 .filter(size -> List.of(Long.BYTES, Integer.BYTES, Short.BYTES).contains(size)
                         && number.bitLength() < size * Byte.SIZE)
                 .findFirst()

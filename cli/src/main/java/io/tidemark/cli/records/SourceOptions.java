@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +23,6 @@ final class SourceOptions {
 
     String path() {
         return ApiCall.topicPath(topic);
-    }
-
-    /** Returns the request for one page of a time range. */
-    ApiCall read(JsonNode query) {
-        return ApiCall.json("POST", path() + "/records:read", query).repeatable();
     }
 
     String isolation() {

@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.client.page.ReadRecord;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -150,11 +152,11 @@ final class TimeRanking {
     }
 
     private static long sizeOf(ReadRecord record) {
-        return BYTES_OF_OBJECTS + record.headers().length() + sizeOf(record.key()) + sizeOf(record.value());
+        return BYTES_OF_OBJECTS + record.headers().toString().length() + sizeOf(record.key()) + sizeOf(record.value());
     }
 
-    private static long sizeOf(ReadRecord.Payload payload) {
-        return payload.bytes().size()
+    private static long sizeOf(Payload payload) {
+        return payload.size()
                 + 2L * payload.decoded().map(decoded -> decoded.json().length()).orElse(0);
     }
 }

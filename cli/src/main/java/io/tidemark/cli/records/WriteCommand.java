@@ -1,37 +1,31 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.api.http.HttpLimits;
-import java.util.function.Supplier;
-import io.tidemark.client.transport.Problem;
-import io.tidemark.client.transport.LineWriter.Failure;
-import io.tidemark.client.transport.LineWriter.Line;
-import io.tidemark.client.transport.LineWriter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.client.transport.LineWriter;
+import io.tidemark.client.transport.LineWriter.Failure;
+import io.tidemark.client.transport.LineWriter.Line;
+import io.tidemark.client.transport.Problem;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.format.SchemaError;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -211,7 +205,11 @@ public final class WriteCommand implements Callable<Integer> {
         }
         List<Failure> failures = store(() -> writer.storeAll(waiting));
         if (!failures.isEmpty()) {
-            written = failures.stream().mapToLong(failure -> failure.line().number()).min().orElseThrow() - 1;
+            written = failures.stream()
+                            .mapToLong(failure -> failure.line().number())
+                            .min()
+                            .orElseThrow()
+                    - 1;
             throw explain(failures.get(0));
         }
         written += waiting.size();
@@ -266,7 +264,8 @@ public final class WriteCommand implements Callable<Integer> {
     /** A record that does not fit its schema refuses its whole request, which names it by its place there. */
     private RuntimeException explain(Failure cause) {
         String reason = cause.problem().message().replaceFirst("^Record \\d+, ", "");
-        if (cause.problem().code() == SchemaError.NO_SUBJECT.code() && !format.subjects().isEmpty()) {
+        if (cause.problem().code() == SchemaError.NO_SUBJECT.code()
+                && !format.subjects().isEmpty()) {
             return new CommandFailure(reason.replaceFirst("^\\w+: ", "")
                     + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
         }

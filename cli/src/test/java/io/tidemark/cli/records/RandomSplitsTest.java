@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.records.ShuffledSplits.Outcome;
-import io.tidemark.client.split.SplitApi.Answer;
+import io.tidemark.client.page.Page;
 import io.tidemark.client.split.SplitRead.Kind;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.IsolationLevel;
@@ -78,7 +78,7 @@ class RandomSplitsTest {
                     + (text.isEmpty() ? "" : "&search=" + text);
         }
 
-        Answer<ReadRecord> firstPage(String target) {
+        Page firstPage(String target) {
             return api.send(target + "&limit=" + (1 + random.nextInt(3)));
         }
 
@@ -131,7 +131,7 @@ class RandomSplitsTest {
             for (Kind order : ORDERS) {
                 String target = trial.choose(order)
                         + (order != Kind.NEWEST && trial.random.nextBoolean() ? "&follow=true" : "");
-                Answer<ReadRecord> first = trial.firstPage(target);
+                Page first = trial.firstPage(target);
                 long limit = trial.random.nextInt(3) > 0 || trial.mayMixOtherwise()
                         ? Long.MAX_VALUE
                         : 3 + trial.random.nextInt(200);
@@ -191,7 +191,7 @@ class RandomSplitsTest {
             Kind order = ORDERS.get((int) (seed % 3));
             trial.choose(order);
             String target = "records?order=" + lower(order);
-            Answer<ReadRecord> first = trial.firstPage(target);
+            Page first = trial.firstPage(target);
             long high = trial.log.head(trial.log.topic.partition(0)).offsets().high();
             Runnable trim = () -> trial.log.deleteBefore(new TopicPartition(trial.log.topic.name(), 0), high * 2 / 3);
             // The trim comes after the first plan, or before it.
@@ -233,7 +233,7 @@ class RandomSplitsTest {
                     .map(target -> rows(before.chain(target, before.send(target), Long.MAX_VALUE)))
                     .toList();
             damageABatch(trial);
-            List<Answer<ReadRecord>> firsts = targets.stream()
+            List<Page> firsts = targets.stream()
                     .map(target -> trial.api.firstDespiteDamage(target))
                     .toList();
             for (int i = 0; i < 2 * ORDERS.size(); i++) {
@@ -264,7 +264,7 @@ class RandomSplitsTest {
         ItemKey head = PartitionHead.key(trial.log.topic.partition(0));
         Item backup = trial.log.items().get(head).orElseThrow();
         trial.log.change(40);
-        List<Answer<ReadRecord>> firsts = ORDERS.stream()
+        List<Page> firsts = ORDERS.stream()
                 .map(order -> trial.firstPage("records?order=" + lower(order)))
                 .toList();
 
@@ -286,7 +286,7 @@ class RandomSplitsTest {
             // No key is a number. One matches, so that the first page ends.
             String filters = "[{\"key\":[{\"compare\":[\">\",1]}]},{\"value\":[{\"suffix\":\"7\"}]}]";
             String target = "records?order=" + lower(order) + "&filters=" + ApiCall.encode(filters);
-            Answer<ReadRecord> first = trial.firstPage(target);
+            Page first = trial.firstPage(target);
 
             Outcome merged = trial.api.inSplits(target, order, first, Long.MAX_VALUE);
 
@@ -306,7 +306,7 @@ class RandomSplitsTest {
                             ? "&by=minute&zone=Europe/Berlin"
                             : "&buckets=" + (1 + trial.random.nextInt(30)));
             List<Row> rows = trial.scan();
-            Answer<ReadRecord> plan = trial.api.send(target + "&split_bytes=1&limit=1");
+            Page plan = trial.api.send(target + "&split_bytes=1&limit=1");
             if (!plan.fields().has("next_page_token")) {
                 return;
             }

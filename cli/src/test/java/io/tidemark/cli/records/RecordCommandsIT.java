@@ -3,11 +3,13 @@ package io.tidemark.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.Main;
 import io.tidemark.cli.client.Output;
-import io.tidemark.record.Bytes;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
 import io.tidemark.testing.TidemarkServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +22,6 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -124,8 +125,8 @@ class RecordCommandsIT {
     @Test
     @Exhaustive
     void recordsNeitherActOnATerminalNorBecomeFormulas() {
-        ReadRecord.Payload awkward = new ReadRecord.Payload(Optional.of(Bytes.utf8(AWKWARD)), Optional.empty());
-        ReadRecord record = new ReadRecord(0, 0, 0, "CreateTime", "[]", awkward, awkward, List.of());
+        Payload awkward = Payload.of(AWKWARD);
+        ReadRecord record = new ReadRecord(0, 0, 0, "CreateTime", awkward, awkward, MissingNode.getInstance());
         for (RecordPrinter.Format format : RecordPrinter.Format.values()) {
             ByteArrayOutputStream terminal = new ByteArrayOutputStream();
 

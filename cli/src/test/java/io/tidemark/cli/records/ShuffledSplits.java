@@ -12,13 +12,13 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.route.RouteTable;
-import io.tidemark.client.split.MergedPage;
-import io.tidemark.client.split.SplitApi;
-import io.tidemark.client.split.SplitApi.Answer;
-import io.tidemark.client.split.SplitApi.Trouble;
+import io.tidemark.cli.client.TopicPages;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.split.SplitRead;
 import io.tidemark.client.split.SplitScheduler;
 import io.tidemark.client.split.SplitScheduler.Call;
+import io.tidemark.client.split.SplitScheduler.Trouble;
 import io.tidemark.record.Bytes;
 import java.time.Clock;
 import java.time.Duration;
@@ -79,7 +79,7 @@ final class ShuffledSplits {
     }
 
     /** @param target such as {@code records?order=time} */
-    Answer<ReadRecord> send(String target) {
+    Page send(String target) {
         String[] parts = (TOPIC + target).split("\\?", 2);
         RequestHead head = new RequestHead(
                 "id",
@@ -96,25 +96,24 @@ final class ShuffledSplits {
             throw new Refusal(StrictJsonMapper.read(reply.body().utf8()));
         }
         if (target.startsWith("histogram")) {
-            return new Answer<>(StrictJsonMapper.read(reply.body().utf8()), List.of(), body.length);
+            return new Page(StrictJsonMapper.read(reply.body().utf8()), List.of(), body.length);
         }
-        RecordPage page = RecordPage.parse(body);
-        return new Answer<>(page.fields(), page.records(), body.length);
+        return TopicPages.parse(body);
     }
 
     /** Returns a first page. If damage is all that is left for it, returns a page that ends the read. */
-    Answer<ReadRecord> firstDespiteDamage(String target) {
+    Page firstDespiteDamage(String target) {
         try {
             return send(target + "&limit=3");
         } catch (Refusal e) {
-            return new Answer<>(StrictJsonMapper.object(), List.of(), 0);
+            return new Page(StrictJsonMapper.object(), List.of(), 0);
         }
     }
 
-    Outcome chain(String target, Answer<ReadRecord> first, long limit) {
+    Outcome chain(String target, Page first, long limit) {
         Outcome outcome = new Outcome();
         try {
-            for (Answer<ReadRecord> page = first; ; ) {
+            for (Page page = first; ; ) {
                 outcome.add(page.fields(), page.records());
                 if (outcome.token.isEmpty() || page.fields().has("caught_up") || outcome.records.size() == limit) {
                     return outcome;
@@ -128,7 +127,7 @@ final class ShuffledSplits {
         }
     }
 
-    Outcome inSplits(String target, SplitRead.Kind kind, Answer<ReadRecord> first, long limit) {
+    Outcome inSplits(String target, SplitRead.Kind kind, Page first, long limit) {
         Outcome outcome = new Outcome();
         outcome.add(first.fields(), first.records());
         if (!first.fields().has("max_parallel") || outcome.records.size() == limit) {
@@ -141,13 +140,13 @@ final class ShuffledSplits {
                 Map.of(),
                 1 + random.nextInt(32),
                 1L << (10 + random.nextInt(16)));
-        SplitScheduler<ReadRecord> scheduler = new SplitScheduler<>(read, limit - outcome.records.size(), 0);
-        List<Call<ReadRecord>> running = new ArrayList<>();
+        SplitScheduler scheduler = new SplitScheduler(read, limit - outcome.records.size(), 0);
+        List<Call> running = new ArrayList<>();
         try {
             for (long nowMs = 0; nowMs < 100_000_000; nowMs += 100) {
                 if (random.nextBoolean()
                         && (scheduler.advance(limit - outcome.records.size()) || random.nextInt(9) == 0)) {
-                    MergedPage<ReadRecord> page = scheduler.takePage();
+                    Page page = scheduler.takePage();
                     outcome.add(page.fields(), page.records());
                     outcome.last.addAll(page.lastAnswers());
                     if (page.isLast() || outcome.records.size() == limit) {
@@ -166,14 +165,9 @@ final class ShuffledSplits {
         }
     }
 
-    private void end(
-            Call<ReadRecord> call,
-            String target,
-            SplitRead.Kind kind,
-            SplitScheduler<ReadRecord> scheduler,
-            long nowMs) {
+    private void end(Call call, String target, SplitRead.Kind kind, SplitScheduler scheduler, long nowMs) {
         betweenRequests.run();
-        SplitApi.Request request = call.request;
+        SplitScheduler.Request request = call.request;
         StringBuilder query = new StringBuilder(request.follows() ? target : target.replace("&follow=true", ""))
                 .append("&page_token=" + request.token());
         if (request.isPlan()) {

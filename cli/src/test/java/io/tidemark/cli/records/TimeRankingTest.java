@@ -3,13 +3,14 @@ package io.tidemark.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.record.Bytes;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
@@ -72,10 +73,16 @@ class TimeRankingTest {
     }
 
     private void write(int records, int partitions, IntToLongFunction time) {
-        ReadRecord.Payload payload = new ReadRecord.Payload(Optional.of(Bytes.utf8("x")), Optional.empty());
+        Payload payload = Payload.of("x");
         log = IntStream.range(0, records)
                 .mapToObj(i -> new ReadRecord(
-                        i % partitions, i, time.applyAsLong(i), "CreateTime", "[]", payload, payload, List.of()))
+                        i % partitions,
+                        i,
+                        time.applyAsLong(i),
+                        "CreateTime",
+                        payload,
+                        payload,
+                        MissingNode.getInstance()))
                 .toList();
     }
 

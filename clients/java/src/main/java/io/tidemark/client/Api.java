@@ -1,16 +1,16 @@
 package io.tidemark.client;
 
-import io.tidemark.client.transport.LineWriter;
-import io.tidemark.client.transport.Problem;
-import io.tidemark.client.transport.Cluster;
 import static io.tidemark.client.transport.HttpTransport.CLOCK_ADVICE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.tidemark.client.split.SplitApi;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.transport.Cluster;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
 import io.tidemark.client.transport.HttpTransport.Answer;
+import io.tidemark.client.transport.LineWriter;
+import io.tidemark.client.transport.Problem;
 import io.tidemark.client.transport.Retrier;
 import io.tidemark.client.transport.Retrier.Outcome;
 import io.tidemark.client.transport.Retrier.Request;
@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
@@ -36,8 +35,6 @@ final class Api implements Cluster {
     static final Duration OUTAGE_PAUSE = Duration.ofSeconds(2);
 
     private static final Map<String, String> JSON_BODY = Map.of("Content-Type", "application/json");
-    private static final Map<String, String> FOR_BINARY_ANSWER =
-            Map.of("Content-Type", "application/json", "Accept", "application/octet-stream");
 
     private final Retrier retrier;
     private final String root;
@@ -91,27 +88,18 @@ final class Api implements Cluster {
     }
 
     /** Sends a request below the cluster that asks the server to wait. That wait comes on top of the timeout. */
-    byte[] poll(String path, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
-        return poll(path, JSON_BODY, body, waitMs, isAbandoned);
-    }
-
-    byte[] pollBinary(String path, JsonNode body, BooleanSupplier isAbandoned) {
-        return poll(path, FOR_BINARY_ANSWER, body, 0, isAbandoned);
-    }
-
-    private byte[] poll(
-            String path, Map<String, String> headers, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
+    byte[] poll(String path, Map<String, String> headers, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
         URI uri = URI.create(root + cluster() + path);
         byte[] sent = Json.text(body).getBytes(StandardCharsets.UTF_8);
         return send(
-                new Request("POST", uri, headers, sent, true, Optional.of(isAbandoned)), timeout.plusMillis(waitMs));
+                new Request("POST", uri, ofJson(headers), sent, true, Optional.of(isAbandoned)),
+                timeout.plusMillis(waitMs));
     }
 
-    /** A server lets requests of the lowest priority wait, so that writes keep their places. */
-    byte[] pollSplit(String path, JsonNode body, boolean isBinary, BooleanSupplier isAbandoned) {
-        Map<String, String> headers = new HashMap<>(isBinary ? FOR_BINARY_ANSWER : JSON_BODY);
-        headers.put(SplitApi.PRIORITY, SplitApi.LOWEST_PRIORITY);
-        return poll(path, headers, body, 0, isAbandoned);
+    private static Map<String, String> ofJson(Map<String, String> headers) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.putAll(JSON_BODY);
+        return all;
     }
 
     @Override
@@ -158,7 +146,8 @@ final class Api implements Cluster {
     @Override
     public Problem problemOf(RuntimeException failure) {
         // An IllegalStateException comes from connections that are closed.
-        String prefix = failure instanceof IllegalStateException ? "The client is closed: " : "The request has failed: ";
+        String prefix =
+                failure instanceof IllegalStateException ? "The client is closed: " : "The request has failed: ";
         return failure instanceof TidemarkException own
                 ? own.problem()
                 : new Problem(prefix + failure.getMessage(), 0, Json.object(), false, true);
@@ -167,9 +156,7 @@ final class Api implements Cluster {
     @Override
     public byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time) {
         boolean isRepeatable = headers.containsKey(LineWriter.KEY_HEADER);
-        Map<String, String> all = new HashMap<>(headers);
-        all.putAll(JSON_BODY);
-        Request request = new Request("POST", URI.create(root + cluster() + path), all, body, isRepeatable);
+        Request request = new Request("POST", URI.create(root + cluster() + path), ofJson(headers), body, isRepeatable);
         return send(request, time, answer -> answer.isSuccess() || answer.hasReports(lines));
     }
 
@@ -187,7 +174,7 @@ final class Api implements Cluster {
         JsonNode error;
         try {
             // Of the reports of a write, the first stands for all.
-            JsonNode first = Json.first(answer.body());
+            JsonNode first = Page.JSON.readTree(answer.body());
             error = first.has("failures") ? first.path("failures").path(0) : first;
         } catch (IOException e) {
             error = MissingNode.getInstance();

@@ -1,16 +1,14 @@
 package io.tidemark.client;
 
-import io.tidemark.client.transport.Problem;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.Condition.Basis;
 import io.tidemark.client.Condition.Target;
 import io.tidemark.client.NewRecord.Encoding;
-import java.nio.charset.StandardCharsets;
+import io.tidemark.client.transport.Problem;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;

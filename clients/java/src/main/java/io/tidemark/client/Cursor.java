@@ -2,6 +2,7 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.Page;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -158,8 +159,7 @@ record Cursor(
 
     /** Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records. */
     Cursor withEndsOf(Page page) {
-        Optional<String> id =
-                Optional.ofNullable(page.progress().path("topic_id").textValue());
+        Optional<String> id = Optional.ofNullable(page.fields().path("topic_id").textValue());
         if (topicId.isPresent() && id.isPresent() && !id.equals(topicId)) {
             throw new TidemarkException(
                     "The topic was deleted and created again. Leave out the cursor to start again.");
@@ -182,7 +182,7 @@ record Cursor(
 
     private static Map<Integer, Long> endsOf(Page page) {
         Map<Integer, Long> ends = new HashMap<>();
-        for (JsonNode end : page.progress().path("end_offsets")) {
+        for (JsonNode end : page.fields().path("end_offsets")) {
             ends.put(end.path("partition_id").asInt(), end.path("offset").asLong());
         }
         return ends;

@@ -3,6 +3,7 @@ package io.tidemark.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.ReadRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ record EventFunction(RecordHandler handler, Form form, boolean rejects)
         for (Map.Entry<String, JsonNode> source : sources.properties()) {
             for (JsonNode fields : source.getValue()) {
                 TopicRecord record = new TopicRecord(
-                        fields.path("topic").asText(), Fields.of(asInTheApi(fields)), form, Optional.empty());
+                        fields.path("topic").asText(), ReadRecord.of(asInTheApi(fields)), form, Optional.empty());
                 try {
                     handler.handle(record);
                 } catch (Exception failure) {

@@ -8,11 +8,7 @@ public final class IdempotencyKeyReusedException extends WriteException {
     private static final long serialVersionUID = 1L;
 
     IdempotencyKeyReusedException(
-            Problem cause,
-            long taken,
-            Map<Long, String> refused,
-            Map<Long, NewRecord> records,
-            String advice) {
+            Problem cause, long taken, Map<Long, String> refused, Map<Long, NewRecord> records, String advice) {
         super(cause, taken, refused, records, advice);
     }
 }

@@ -1,7 +1,6 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -28,19 +27,7 @@ final class Json {
                     DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    private static final ObjectReader PARTS = MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
     private Json() {}
-
-    /** Reads the first of several values. */
-    static JsonNode first(byte[] json) throws IOException {
-        return PARTS.readTree(json);
-    }
-
-    /** Reads the value at whose start the parser stands. */
-    static JsonNode part(JsonParser json) throws IOException {
-        return PARTS.readTree(json);
-    }
 
     static ObjectNode object() {
         return MAPPER.createObjectNode();

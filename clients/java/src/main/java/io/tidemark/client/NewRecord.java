@@ -1,8 +1,8 @@
 package io.tidemark.client;
 
-import io.tidemark.client.transport.LineWriter.Line;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.transport.LineWriter.Line;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.tidemark.client;
 
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -21,8 +23,9 @@ final class PageCursors {
         // With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
         this.start = page.token().isPresent() ? asked.at(page.token(), false) : asked;
         this.end = asked.after(page);
-        this.partitions = page.records().stream().mapToInt(Fields::partition).toArray();
-        this.offsets = page.records().stream().mapToLong(Fields::offset).toArray();
+        this.partitions =
+                page.records().stream().mapToInt(ReadRecord::partition).toArray();
+        this.offsets = page.records().stream().mapToLong(ReadRecord::offset).toArray();
         // A write on condition takes the partitions in the cursor of a read by key for those that have the key.
         this.passed = before.query().has("key") || before.query().has("exact_key") ? Map.of() : page.passed();
         this.seen = new HashMap<>(asked.seen());

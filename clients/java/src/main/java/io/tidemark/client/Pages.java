@@ -1,14 +1,19 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.client.split.ChainNeeded;
-import io.tidemark.client.split.MergedPage;
+import io.tidemark.client.page.BinaryPage;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
+import io.tidemark.client.split.SplitPages;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /** Fetches the pages of a read. One thread fetches at a time. Any thread may close it. */
 final class Pages {
@@ -19,14 +24,12 @@ final class Pages {
     private final boolean keepsTrying;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final long maxWaitMs;
-    private boolean keepsChain;
+    private final SplitPages splits;
 
     /** Turns false for good when a record needs the JSON form. */
     private volatile boolean takesBinary = true;
 
     private volatile Optional<Ahead> ahead = Optional.empty();
-
-    private volatile Optional<MergedPages> merged = Optional.empty();
 
     private record Ahead(ObjectNode request, Thread thread, CompletableFuture<Optional<Page>> page) {}
 
@@ -37,6 +40,7 @@ final class Pages {
         this.readsOneSplit = query.isSplit();
         this.keepsTrying = follows && query.keepsTrying();
         this.maxWaitMs = follows ? query.maxWaitMs() : 0;
+        this.splits = new SplitPages(api, this::requestSplit, /* addsUp= */ false, query.maxParallel(1));
     }
 
     /** Returns empty after {@link #close}, and after the interrupt of a follower. */
@@ -47,7 +51,8 @@ final class Pages {
         Thread caller = Thread.currentThread();
         while (!isEnded(caller)) {
             try {
-                return found.or(() -> Optional.of(request(request, mayWait ? maxWaitMs : 0, caller)));
+                return found.or(() -> Optional.of(
+                        requestInChain(request, /* mayBeBinary= */ false, mayWait ? maxWaitMs : 0, caller)));
             } catch (TidemarkException e) {
                 if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
                     throw e;
@@ -60,46 +65,25 @@ final class Pages {
         return Optional.empty();
     }
 
-    /** Lets {@link #merge} read what this page has left. */
-    void split(ObjectNode request, Page first, Cursor start, int maxParallel) {
-        merged = Optional.of(new MergedPages(api, path, request, first, start, maxParallel, this::isClosed));
+    SplitPages splits() {
+        return splits;
     }
 
-    boolean maySplit() {
-        return !isSplit() && !keepsChain;
-    }
-
-    boolean isSplit() {
-        return merged.isPresent();
-    }
-
-    /** Works like {@link #fetch}. It also goes back to the chain if a follower keeps trying after an outage. */
+    /** Works like {@link #fetch}, but takes the page from the splits. An outage ends them if a follower keeps trying. */
     Optional<Page> merge(ObjectNode request, long wanted) {
         if (isEnded(Thread.currentThread())) {
             return Optional.empty();
         }
+        Optional<Page> merged = Optional.empty();
         try {
-            MergedPage<Fields> page = merged.orElseThrow().next(wanted);
-            if (page.isLast()) {
-                endSplits();
-            }
-            return Optional.of(new Page(page.fields(), page.records(), 0, page.passed()));
-        } catch (ChainNeeded e) {
-            endSplits();
-            keepsChain = true;
-            return fetch(request, false);
+            merged = splits.next(wanted);
         } catch (TidemarkException e) {
-            endSplits();
-            if (e.isOutage() && (keepsTrying || isClosed())) {
-                return fetch(request, false);
+            splits.close();
+            if (!e.isOutage() || !(keepsTrying || isClosed())) {
+                throw e;
             }
-            throw e;
         }
-    }
-
-    private void endSplits() {
-        merged.ifPresent(MergedPages::close);
-        merged = Optional.empty();
+        return merged.or(() -> fetch(request, false));
     }
 
     /** If this fails, {@link #fetch} makes the request itself, and so reports the error. */
@@ -108,8 +92,10 @@ final class Pages {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        page.complete(requestAhead(request, Thread.currentThread()));
+                        page.complete(Optional.of(
+                                requestInChain(request, /* mayBeBinary= */ true, 0, Thread.currentThread())));
                     } catch (TidemarkException e) {
+                        takesBinary = false;
                         Api.LOG.log(Level.DEBUG, "The page ahead has failed.", e);
                     } finally {
                         page.complete(Optional.empty());
@@ -133,7 +119,7 @@ final class Pages {
     void close() {
         closed.countDown();
         ahead.ifPresent(asked -> asked.thread().interrupt());
-        merged.ifPresent(MergedPages::close);
+        splits.close();
     }
 
     boolean isClosed() {
@@ -145,28 +131,51 @@ final class Pages {
         return isClosed() || (follows && reading.isInterrupted());
     }
 
-    private Optional<Page> requestAhead(ObjectNode request, Thread reading) {
-        if (!takesBinary) {
-            return Optional.of(request(request, 0, reading));
-        }
-        takesBinary = false;
-        ObjectNode body = Json.withFormats(request.deepCopy());
-        byte[] answer = readsOneSplit
-                ? api.pollSplit(path, body, /* isBinary= */ true, this::isClosed)
-                : api.pollBinary(path, body, () -> isEnded(reading));
-        Optional<Page> page = BinaryPage.parse(answer);
-        takesBinary = page.isPresent();
-        // A gateway can drop the header.
-        return page.or(() -> Page.parse(answer));
+    private Page requestInChain(ObjectNode request, boolean mayBeBinary, long waitMs, Thread reading) {
+        Map<String, String> headers = readsOneSplit ? SplitPages.LOWEST_PRIORITY : Map.of();
+        return request(
+                request,
+                headers,
+                mayBeBinary,
+                (all, body) -> api.poll(
+                        path,
+                        all,
+                        waitMs > 0 ? body.put("max_wait_ms", waitMs) : body,
+                        waitMs,
+                        () -> isEnded(reading)));
     }
 
-    private Page request(ObjectNode request, long waitMs, Thread reading) {
+    private Page requestSplit(ObjectNode request, Map<String, String> headers) {
+        return request(
+                request,
+                headers,
+                !request.has("split_bytes"),
+                (all, body) -> api.withoutRetries().poll(path, all, body, 0, this::isClosed));
+    }
+
+    private Page request(
+            ObjectNode request,
+            Map<String, String> headers,
+            boolean mayBeBinary,
+            BiFunction<Map<String, String>, ObjectNode, byte[]> send) {
         ObjectNode body = Json.withFormats(request.deepCopy());
-        byte[] answer = readsOneSplit
-                ? api.pollSplit(path, body, /* isBinary= */ false, this::isClosed)
-                : api.poll(path, waitMs > 0 ? body.put("max_wait_ms", waitMs) : body, waitMs, () -> isEnded(reading));
-        Page page = Page.parse(answer).orElseThrow(api::strangeAnswer);
-        takesBinary = takesBinary && page.records().stream().noneMatch(Fields::isDecoded);
+        Optional<Page> early = Optional.empty();
+        if (mayBeBinary && takesBinary) {
+            Map<String, String> all = new HashMap<>(headers);
+            all.put("Accept", "application/octet-stream");
+            byte[] answer = send.apply(all, body);
+            Optional<Page> binary = BinaryPage.parse(answer);
+            if (binary.isPresent()) {
+                return binary.get();
+            }
+            takesBinary = false;
+            // A gateway can drop the header.
+            early = Page.parse(answer);
+        }
+        Page page = early.or(() -> Page.parse(send.apply(headers, body))).orElseThrow(api::strangeAnswer);
+        if (page.records().stream().anyMatch(ReadRecord::isDecoded)) {
+            takesBinary = false;
+        }
         return page;
     }
 }

@@ -1,9 +1,9 @@
 package io.tidemark.client;
 
-import io.tidemark.client.transport.Cluster;
-import io.tidemark.client.transport.LineWriter.Line;
 import io.tidemark.client.NewRecord.Encoded;
 import io.tidemark.client.NewRecord.Encoding;
+import io.tidemark.client.transport.Cluster;
+import io.tidemark.client.transport.LineWriter.Line;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,8 +2,10 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.ReadRecord;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -160,12 +162,12 @@ public final class Queue {
     /** Waits for records, until a stop or an interrupt. */
     JsonNode poll(ObjectNode request, long waitMs) {
         Thread caller = Thread.currentThread();
-        return api.parse(
-                api.poll(path + "/deliveries:receive", request, waitMs, () -> isStopped || caller.isInterrupted()));
+        return api.parse(api.poll(
+                path + "/deliveries:receive", Map.of(), request, waitMs, () -> isStopped || caller.isInterrupted()));
     }
 
     TopicRecord record(JsonNode delivery) {
-        TopicRecord record = new TopicRecord(topic, Fields.of(delivery), form, Optional.empty());
+        TopicRecord record = new TopicRecord(topic, ReadRecord.of(delivery), form, Optional.empty());
         lettersOf.ifPresent(own -> Warnings.ifOfOtherTopic(record, own, group));
         return record;
     }

@@ -2,7 +2,8 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.client.split.SplitRead;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
@@ -94,7 +95,7 @@ final class Reader implements Iterator<TopicRecord> {
             throw new NoSuchElementException();
         }
         Current current = page.orElseThrow();
-        Fields fields = current.page().records().get(done);
+        ReadRecord fields = current.page().records().get(done);
         moveTo(current.cursors(), done + 1);
         left--;
         if (current.start().isBackward()) {
@@ -112,7 +113,7 @@ final class Reader implements Iterator<TopicRecord> {
     /** Returns false at the end of the page. */
     private boolean skipToNewRecord(Current current) {
         for (; done < current.page().records().size(); moveTo(current.cursors(), done + 1)) {
-            Fields fields = current.page().records().get(done);
+            ReadRecord fields = current.page().records().get(done);
             int partition = fields.partition();
             long offset = fields.offset();
             if (offset < current.start().unseenFrom(partition)
@@ -142,38 +143,31 @@ final class Reader implements Iterator<TopicRecord> {
             }
             if (start.isCaughtUp() && follows) {
                 pages.pause(Duration.ofMillis(
-                        page.get().page().progress().path("retry_after_ms").asLong(PAUSE_MS)));
+                        page.get().page().fields().path("retry_after_ms").asLong(PAUSE_MS)));
             }
         }
         knowsTheEnd |= start.isCaughtUp();
         ObjectNode request = request(start, left);
-        page.map(Current::page)
-                .filter(last -> splitsAfter(last, left))
-                .ifPresent(last -> pages.split(request, last, start, query.maxParallel(1)));
-        Optional<Page> fetched = pages.isSplit()
+        page.ifPresent(
+                last -> pages.splits().offer(last.page(), request, start.seen(), skipped > 0 ? Long.MAX_VALUE : left));
+        Optional<Page> fetched = pages.splits().isRunning()
                 ? pages.merge(request, left)
                 : pages.fetch(request, start.token().isPresent() && !start.isLatest());
         fetched.ifPresent(next -> begin(start, next));
         return fetched.isPresent();
     }
 
-    private boolean splitsAfter(Page last, long wanted) {
-        return pages.maySplit()
-                && SplitRead.isWorthIt(
-                        last.progress(), skipped > 0 ? 0 : last.records().size(), wanted, query.maxParallel(1));
-    }
-
     /** The cursor moves into a page only when the program knows what was lost before it. */
     private void begin(Cursor start, Page fetched) {
-        for (JsonNode lost : fetched.progress().path("lost")) {
+        for (JsonNode lost : fetched.fields().path("lost")) {
             int partition = lost.path("partition_id").asInt();
             long from = Math.max(lost.path("from_offset").asLong(), start.unseenFrom(partition));
             long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
-        requireDecimalMark(fetched.progress());
-        Warnings.ifUncompared(start, fetched.progress().path("uncompared"));
-        if (fetched.progress().has("end_offsets")) {
+        requireDecimalMark(fetched.fields());
+        Warnings.ifUncompared(start, fetched.fields().path("uncompared"));
+        if (fetched.fields().has("end_offsets")) {
             heldBack = fetched.heldBack();
         }
         witness.see(fetched);
@@ -184,7 +178,7 @@ final class Reader implements Iterator<TopicRecord> {
         int size = fetched.records().size();
         pagesWithRecords += size > 0 ? 1 : 0;
         boolean hasMore = fetched.nextToken().isPresent() && !fetched.isCaughtUp() && left > size;
-        if (pagesWithRecords > 1 && size > 0 && hasMore && !pages.isSplit() && !splitsAfter(fetched, Long.MAX_VALUE)) {
+        if (pagesWithRecords > 1 && size > 0 && hasMore && !pages.splits().takesOver(fetched, Long.MAX_VALUE)) {
             pages.fetchAhead(request(start.at(fetched.nextToken(), false), left - size));
         }
     }

@@ -2,6 +2,7 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.Page;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,7 +58,7 @@ public final class Splits extends AbstractList<String> {
         // Only a page tells of the key index without a further right. With the index, splits cost more than the chain.
         if (request.has("key") || request.has("exact_key")) {
             Page page = fetch(pages, request);
-            if (!page.progress().has("max_parallel")) {
+            if (!page.fields().has("max_parallel")) {
                 return new Splits(read, Stream.of(Optional.empty()), 1, page.heldBack());
             }
         }
@@ -66,9 +67,9 @@ public final class Splits extends AbstractList<String> {
 
     /** @param first has one split, and estimates the size of the rest */
     private static Splits ofPlans(Pages pages, Cursor read, Page first) {
-        int maxParallel = first.progress().path("max_parallel").asInt(1);
+        int maxParallel = first.fields().path("max_parallel").asInt(1);
         List<JsonNode> entries = new ArrayList<>();
-        first.progress().path("splits").forEach(entries::add);
+        first.fields().path("splits").forEach(entries::add);
         long total =
                 entries.stream().mapToLong(each -> each.path("bytes").asLong()).sum();
         long share = total / (maxParallel * SPLITS_FOR_EACH_READER);
@@ -76,7 +77,7 @@ public final class Splits extends AbstractList<String> {
                 read.query().deepCopy().put("split_bytes", Math.min(Math.max(share, SMALLEST_BYTES), LARGEST_BYTES));
         for (Page plan = first; plan.nextToken().isPresent(); ) {
             plan = fetch(pages, request.put("page_token", plan.nextToken().orElseThrow()));
-            plan.progress().path("splits").forEach(entries::add);
+            plan.fields().path("splits").forEach(entries::add);
         }
         Stream<Optional<String>> tokens = entries.stream()
                 .filter(each -> each.has("page_token"))

@@ -3,16 +3,14 @@ package io.tidemark.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.client.split.ChainNeeded;
-import io.tidemark.client.split.ParallelRead;
-import io.tidemark.client.split.SplitApi;
-import io.tidemark.client.split.SplitRead;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.split.SplitPages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Reads the pages of {@link Topic#stats}, and merges their groups. The scheduler keeps each answer, so it counts on arrival. */
-final class StatsRead implements SplitApi<Fields> {
+final class StatsRead {
     /** For the answers that are on their way. */
     private static final long MEMORY_BYTES =
             Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
@@ -41,55 +39,40 @@ final class StatsRead implements SplitApi<Fields> {
         if (!request.path("stats").has("by") && request.at("/stats/group_by").isEmpty()) {
             groupOf(Json.parse("{\"group\":[]}"));
         }
-        Page first = add(api.poll(path, request, 0, () -> false));
-        for (Page page = readSplits(first) ? null : first;
-                page != null && page.nextToken().isPresent(); ) {
-            page = add(api.poll(path, request.put("page_token", page.nextToken().get()), 0, () -> false));
+        Page first = add(api.poll(path, Map.of(), request, 0, () -> false));
+        // Each answer gets room for more groups than the first has, because a page that ends early has read ahead in
+        // vain.
+        int allowed = Math.min(
+                query.maxParallel(Integer.MAX_VALUE),
+                first.fields().path("max_parallel").asInt(1));
+        int width = (int) Math.min(allowed, Math.max(2, MEMORY_BYTES / 4 / first.length()));
+        if (width > 1) {
+            request.put("max_bytes", MEMORY_BYTES / width);
+        }
+        try (SplitPages splits = new SplitPages(api, this::fetchSplit, /* addsUp= */ true, width)) {
+            for (Page page = withoutSize(first); !page.isLast(); ) {
+                splits.offer(page, request.put("page_token", page.nextToken().orElseThrow()), Map.of(), Long.MAX_VALUE);
+                page = splits.next(Long.MAX_VALUE)
+                        .orElseGet(() -> add(api.poll(path, Map.of(), request, 0, () -> false)));
+                splits.progress().ifPresent(query.onProgress);
+            }
         }
         return answer(first.heldBack());
     }
 
-    /** Returns false, and adds nothing, if the chain of pages is faster. */
-    private boolean readSplits(Page first) {
-        // Each answer gets room for more groups than the first has, because a page that ends early has read ahead in
-        // vain.
-        int width =
-                (int) Math.min(query.maxParallel(Integer.MAX_VALUE), Math.max(2, MEMORY_BYTES / 4 / first.length()));
-        SplitRead rest = new SplitRead(
-                SplitRead.Kind.HISTOGRAM, true, new Answer<>(first.progress(), List.of(), 0), Map.of(), width);
-        if (rest.maxParallel() == 1) {
-            return false;
-        }
-        request.put("max_bytes", MEMORY_BYTES / rest.maxParallel());
-        try (ParallelRead<Fields> splits = new ParallelRead<>(this, rest, Long.MAX_VALUE)) {
-            while (!splits.next(Long.MAX_VALUE).isLast()) {
-                query.onProgress.accept(splits.progress());
-            }
-            return true;
-        } catch (ChainNeeded e) {
-            return false;
-        }
+    private Page fetchSplit(ObjectNode body, Map<String, String> headers) {
+        return withoutSize(add(api.withoutRetries().poll(path, headers, body, 0, () -> false)));
     }
 
-    @Override
-    public Answer<Fields> send(Request next) {
-        ObjectNode body = request.deepCopy().put("page_token", next.token());
-        Api once = api.withoutRetries();
-        byte[] answer = next.isPlan()
-                ? once.poll(path, body.put("limit", next.limit()).put("split_bytes", next.bytes()), 0, () -> false)
-                : once.pollSplit(path, body, /* isBinary= */ false, () -> false);
-        return new Answer<>(add(answer).progress(), List.of(), 0);
-    }
-
-    @Override
-    public Trouble troubleOf(RuntimeException failure) {
-        return MergedPages.troubleIn(failure);
+    /** The scheduler need not keep room for groups that are added already. */
+    private static Page withoutSize(Page page) {
+        return new Page(page.fields(), List.of(), 0);
     }
 
     /** Returns the page without its groups. It parses under the lock, because a tree is much larger than its text. */
     private synchronized Page add(byte[] answer) {
         Page page = Page.parse(answer).orElseThrow(api::strangeAnswer);
-        ObjectNode fields = (ObjectNode) page.progress();
+        ObjectNode fields = (ObjectNode) page.fields();
         Reader.requireDecimalMark(fields);
         example = uncompared == 0 ? fields.at("/uncompared/example") : example;
         uncompared += fields.at("/uncompared/count").asLong();

@@ -1,7 +1,7 @@
 package io.tidemark.client;
 
-import io.tidemark.client.transport.Problem;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.transport.Problem;
 import java.util.Optional;
 
 /** A call has failed. The message says why, and what to do. */
@@ -56,11 +56,6 @@ public class TidemarkException extends RuntimeException {
 
     Problem problem() {
         return new Problem(reason(), status, body, isTemporary, mayHaveApplied);
-    }
-
-    /** Returns a field of the answer. */
-    JsonNode field(String name) {
-        return body.path(name);
     }
 
     String reason() {

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /** A stored record. */
 public final class TopicRecord {
     private final String topic;
-    private final Fields fields;
+    private final ReadRecord fields;
     private final Form form;
     private final Optional<Supplier<Cursor>> cursor;
     /** The program may change this node, and must get it again. */
     private volatile @Nullable JsonNode value;
 
-    TopicRecord(String topic, Fields fields, Form form, Optional<Supplier<Cursor>> cursor) {
+    TopicRecord(String topic, ReadRecord fields, Form form, Optional<Supplier<Cursor>> cursor) {
         this.topic = topic;
         this.fields = fields;
         this.form = form;
@@ -44,7 +44,7 @@ public final class TopicRecord {
     /** @param deliveryCount 0 outside of queues */
     public static TopicRecord of(@Nullable Object value, long offset, int deliveryCount) {
         return new TopicRecord(
-                "test", Fields.of(NewRecord.of(value).asRead(offset, deliveryCount)), Form.AUTO, Optional.empty());
+                "test", ReadRecord.of(NewRecord.of(value).asRead(offset, deliveryCount)), Form.AUTO, Optional.empty());
     }
 
     /** Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset. */
@@ -92,9 +92,10 @@ public final class TopicRecord {
         if (form == Form.TEXT) {
             return text().<JsonNode>map(TextNode::valueOf).orElse(NullNode.instance);
         }
-        if (fields.others().path("decoded_value").has("data")) {
-            return fields.others().path("decoded_value").path("data").deepCopy();
-        }
+        return decoded(fields.value()).orElseGet(this::withoutSchema);
+    }
+
+    private JsonNode withoutSchema() {
         JsonNode plain = textOrBytes(fields.value());
         if (form == Form.AUTO && isText()) {
             return plain;
@@ -137,19 +138,17 @@ public final class TopicRecord {
 
     /** Returns the stored value. */
     public Optional<byte[]> bytes() {
-        return fields.value().bytes();
+        return fields.value().stored();
     }
 
     /** Returns a null node without a key. Else the decoded form if it has a schema, or its text, or its bytes. */
     public JsonNode key() {
-        return fields.others().path("decoded_key").has("data")
-                ? fields.others().path("decoded_key").path("data")
-                : textOrBytes(fields.key());
+        return decoded(fields.key()).orElseGet(() -> textOrBytes(fields.key()));
     }
 
     /** Returns the stored key. */
     public Optional<byte[]> keyBytes() {
-        return fields.key().bytes();
+        return fields.key().stored();
     }
 
     /** Returns the headers in their order. A name can repeat. */
@@ -161,13 +160,12 @@ public final class TopicRecord {
 
     /** Returns whether a client has written the value as a text, although it is valid JSON. */
     boolean isText() {
-        JsonNode headers = fields.others().path("headers");
+        JsonNode headers = fields.headers();
         return !headers.isEmpty() && headers.findValuesAsText("name").contains(Values.TEXT_HEADER);
     }
 
     Stream<Map.Entry<String, Optional<byte[]>>> storedHeaders() {
-        return fields.others()
-                .path("headers")
+        return fields.headers()
                 .valueStream()
                 .map(header -> Map.entry(
                         header.path("name").asText(),
@@ -205,19 +203,14 @@ public final class TopicRecord {
         return topic + "-" + partition() + " at offset " + offset();
     }
 
-    private static JsonNode textOrBytes(Fields.Payload payload) {
-        if (!payload.isBase64()) {
-            return payload.data() == null ? NullNode.instance : TextNode.valueOf(payload.data());
-        }
-        byte[] bytes = payload.bytes().orElseThrow();
-        try {
-            return TextNode.valueOf(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString());
-        } catch (CharacterCodingException e) {
-            return BinaryNode.valueOf(bytes);
-        }
+    private static Optional<JsonNode> decoded(Payload payload) {
+        return payload.decoded().flatMap(Payload.Decoded::data).map(Json::parse);
+    }
+
+    private static JsonNode textOrBytes(Payload payload) {
+        return payload.isNull()
+                ? NullNode.instance
+                : payload.text().<JsonNode>map(TextNode::valueOf).orElseGet(() -> BinaryNode.valueOf(payload.bytes()));
     }
 
     private static Optional<JsonNode> parse(String text) {

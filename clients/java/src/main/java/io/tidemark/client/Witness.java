@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.Condition.Target;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
@@ -37,13 +39,13 @@ final class Witness implements Condition.Basis {
     }
 
     void see(Page page) {
-        if (page.progress().has("end_offsets")) {
-            pageWithEnds = page.progress();
+        if (page.fields().has("end_offsets")) {
+            pageWithEnds = page.fields();
             firstLoop.updateAndGet(first -> first.or(() -> Optional.of(this)));
         }
-        for (Fields record : hasKey ? page.records() : List.<Fields>of()) {
+        for (ReadRecord record : hasKey ? page.records() : List.<ReadRecord>of()) {
             partitions.add(record.partition());
-            keys.add(record.key().bytes().map(Base64.getEncoder()::encodeToString));
+            keys.add(record.key().stored().map(Base64.getEncoder()::encodeToString));
         }
     }
 

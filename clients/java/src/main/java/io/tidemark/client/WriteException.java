@@ -18,12 +18,7 @@ public sealed class WriteException extends TidemarkException permits ConflictExc
     private final transient SortedMap<Long, NewRecord> records;
     private String idempotencyKey = "";
 
-    WriteException(
-            Problem cause,
-            long taken,
-            Map<Long, String> refused,
-            Map<Long, NewRecord> records,
-            String advice) {
+    WriteException(Problem cause, long taken, Map<Long, String> refused, Map<Long, NewRecord> records, String advice) {
         super(
                 cause.message() + " (Records: " + (taken - records.size()) + " stored, " + refused.size() + " refused, "
                         + (records.size() - refused.size()) + " unknown.)" + advice,

@@ -1,17 +1,13 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.client.transport.Cluster;
-import io.tidemark.client.transport.Problem;
-import io.tidemark.client.transport.LineWriter;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.client.NewRecord.Encoded;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.NewRecord.Encoding;
+import io.tidemark.client.transport.Cluster;
+import io.tidemark.client.transport.LineWriter;
+import io.tidemark.client.transport.Problem;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -23,8 +19,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Writes the records of one call or producer, and says how to go on after a failure. Stops for good at the first record
@@ -129,7 +123,8 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     }
 
     void failAll(List<Failure> failures) {
-        List<Failure> blamed = failures.stream().filter(failure -> !failure.isInnocent()).toList();
+        List<Failure> blamed =
+                failures.stream().filter(failure -> !failure.isInnocent()).toList();
         if (blamed.size() == 1 && blamed.get(0).blamesARecord()) {
             culprit = OptionalLong.of(blamed.get(0).line().number());
         }
@@ -194,7 +189,9 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     /** Returns whether only the request is too large. A gateway says that with a bare status. */
     private static boolean isOnlyTooMany(Failure failure) {
         Problem problem = failure.problem();
-        return problem.name().isEmpty() ? problem.status() == 413 : problem.name().equals("TOO_MANY_RECORDS");
+        return problem.name().isEmpty()
+                ? problem.status() == 413
+                : problem.name().equals("TOO_MANY_RECORDS");
     }
 
     @Override
@@ -223,7 +220,8 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
         if (report.path("content_differs").asBoolean()) {
             isKeyReused = hasKeyOtherRecords = true;
             isOtherRecord = report.findValue("schema_id") == null;
-            return Optional.of(new Problem(isOtherRecord ? OTHER_RECORD : OTHER_VERSION, 409, Json.object(), false, false));
+            return Optional.of(
+                    new Problem(isOtherRecord ? OTHER_RECORD : OTHER_VERSION, 409, Json.object(), false, false));
         }
         String name = report.path("error_name").asText();
         boolean isOtherNumber = name.equals("IDEMPOTENCY_KEY_REUSED");

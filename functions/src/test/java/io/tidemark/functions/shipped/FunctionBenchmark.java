@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.BinaryRangePage;
+import io.tidemark.api.BinaryRangePages;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.Bytes;
@@ -306,7 +307,7 @@ public final class FunctionBenchmark {
                 event.withObjectProperty("headers").put("accept", type);
                 String body = call(function, event).path("body").asText();
                 if (!type.equals(JSON)) {
-                    BinaryRangePage page = BinaryRangePage.decode(
+                    BinaryRangePage page = BinaryRangePages.decode(
                                     Bytes.wrap(Base64.getDecoder().decode(body)))
                             .orElseThrow();
                     records += page.records().size();

@@ -1,22 +1,27 @@
 package io.tidemark.client.split;
 
+import io.tidemark.client.page.Page;
 import io.tidemark.client.split.SplitScheduler.Call;
+import io.tidemark.client.split.SplitScheduler.Request;
+import io.tidemark.client.split.SplitScheduler.Trouble;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Runs the requests of a {@link SplitScheduler} on threads. One thread takes the pages, and any thread may close it.
  *
  * <p>No thread waits for the caller. So a read that is left without {@link #close} ends by itself.
  */
-public final class ParallelRead<R extends PlacedRecord> implements AutoCloseable {
+final class ParallelRead {
     /** The caller gets a page at least this often, so that it can show the progress and save its place. */
     private static final long PAGE_WAIT_MS = 250;
 
-    private final SplitApi<R> api;
+    private final Function<Request, Page> route;
+    private final Function<RuntimeException, Trouble> troubleOf;
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "tidemark-split");
         thread.setDaemon(true);
@@ -24,23 +29,23 @@ public final class ParallelRead<R extends PlacedRecord> implements AutoCloseable
     });
 
     // guarded by this
-    private final SplitScheduler<R> scheduler;
+    private final SplitScheduler scheduler;
     private boolean hasTimer;
     private Optional<Error> crash = Optional.empty();
 
-    /** @param wanted how many records the caller still wants */
-    public ParallelRead(SplitApi<R> api, SplitRead read, long wanted) {
-        this.api = api;
-        this.scheduler = new SplitScheduler<>(read, wanted, nowMs());
+    ParallelRead(Function<Request, Page> route, Function<RuntimeException, Trouble> troubleOf, SplitRead read) {
+        this.route = route;
+        this.troubleOf = troubleOf;
+        this.scheduler = new SplitScheduler(read, Long.MAX_VALUE, nowMs());
     }
 
     /**
      * Returns the next page, with at most this many records. An interrupt stays set, and does not end the wait.
      *
      * @throws ChainNeeded instead of the first page, if the splits would be slower
-     * @throws RuntimeException what {@link SplitApi#send} has thrown, in its turn
+     * @throws RuntimeException what a request has thrown, in its turn
      */
-    public synchronized MergedPage<R> next(long wanted) {
+    synchronized Page next(long wanted) {
         long endMs = nowMs() + PAGE_WAIT_MS;
         boolean wasInterrupted = false;
         while (!scheduler.advance(wanted) && nowMs() < endMs) {
@@ -57,7 +62,7 @@ public final class ParallelRead<R extends PlacedRecord> implements AutoCloseable
         if (wasInterrupted) {
             Thread.currentThread().interrupt();
         }
-        MergedPage<R> page = scheduler.takePage();
+        Page page = scheduler.takePage();
         if (page.isLast() || page.records().size() == wanted) {
             return page;
         }
@@ -65,24 +70,19 @@ public final class ParallelRead<R extends PlacedRecord> implements AutoCloseable
         return page;
     }
 
-    public synchronized SplitScheduler.Progress progress() {
+    synchronized SplitScheduler.Progress progress() {
         return scheduler.progress();
     }
 
-    public boolean isClosed() {
-        return threads.isShutdown();
-    }
-
     /** Starts no further request. */
-    @Override
-    public synchronized void close() {
+    synchronized void close() {
         threads.shutdown();
     }
 
     private synchronized void startRequests() {
-        while (!isClosed()) {
+        while (!threads.isShutdown()) {
             long nowMs = nowMs();
-            Optional<Call<R>> call = scheduler.start(nowMs);
+            Optional<Call> call = scheduler.start(nowMs);
             call.ifPresent(started -> threads.execute(() -> send(started)));
             if (call.isEmpty()) {
                 setTimer(scheduler.nextStartMs() - nowMs);
@@ -99,12 +99,12 @@ public final class ParallelRead<R extends PlacedRecord> implements AutoCloseable
         }
     }
 
-    private void send(Call<R> call) {
+    private void send(Call call) {
         try {
-            SplitApi.Answer<R> answer = api.send(call.request);
+            Page answer = route.apply(call.request);
             report(() -> scheduler.answered(call, answer));
         } catch (RuntimeException e) {
-            report(() -> scheduler.failed(call, e, api.troubleOf(e), nowMs()));
+            report(() -> scheduler.failed(call, e, troubleOf.apply(e), nowMs()));
         } catch (Error e) {
             // Else the merge would wait for this request for ever.
             report(() -> crash = Optional.of(e));

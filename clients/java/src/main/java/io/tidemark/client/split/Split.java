@@ -1,6 +1,7 @@
 package io.tidemark.client.split;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.page.Page;
 import java.util.Optional;
 
 /**
@@ -8,7 +9,7 @@ import java.util.Optional;
  *
  * <p>Only this class changes the state of a split. The scheduler tells it what has happened, and the merge only looks at it.
  */
-final class Split<R> {
+final class Split {
     final int partition;
     final long from;
     final long to;
@@ -26,10 +27,10 @@ final class Split<R> {
     private State state;
     private long bytes;
     private long memoryBytes;
-    private Optional<SplitApi.Answer<R>> page = Optional.empty();
+    private Optional<Page> page = Optional.empty();
     private Optional<RuntimeException> failure = Optional.empty();
     private Optional<Long> firstRecordMs = Optional.empty();
-    private Optional<Split<R>> next = Optional.empty();
+    private Optional<Split> next = Optional.empty();
 
     enum State {
         /** The rest of a partition. It waits for the next plan of the whole read. */
@@ -75,14 +76,14 @@ final class Split<R> {
     }
 
     /** Returns the rest that stands for all partitions, until the first plan names them. */
-    static <R> Split<R> ofAll(SplitRead read) {
+    static Split ofAll(SplitRead read) {
         long timeMs = read.isBackward() ? Long.MAX_VALUE : -1;
-        return new Split<>(-1, 0, 0, timeMs, Optional.empty(), 0, /* canBeCut= */ true, /* followsFullPage= */ false);
+        return new Split(-1, 0, 0, timeMs, Optional.empty(), 0, /* canBeCut= */ true, /* followsFullPage= */ false);
     }
 
     /** @param restToken the token for an entry of a plan that has none */
-    static <R> Split<R> of(JsonNode entry, Optional<String> restToken, boolean canBeCut, SplitRead read) {
-        Split<R> split = new Split<>(
+    static Split of(JsonNode entry, Optional<String> restToken, boolean canBeCut, SplitRead read) {
+        Split split = new Split(
                 entry.path("partition_id").asInt(),
                 entry.path("from_offset").asLong(),
                 entry.path("to_offset").asLong(),
@@ -122,7 +123,7 @@ final class Split<R> {
     }
 
     /** Is present in the state READ. */
-    Optional<SplitApi.Answer<R>> page() {
+    Optional<Page> page() {
         return page;
     }
 
@@ -137,7 +138,7 @@ final class Split<R> {
     }
 
     /** Returns the following split of the partition. */
-    Optional<Split<R>> next() {
+    Optional<Split> next() {
         return next;
     }
 
@@ -155,7 +156,7 @@ final class Split<R> {
     }
 
     /** Puts another split directly behind this one, and returns it. */
-    Split<R> followedBy(Split<R> other) {
+    Split followedBy(Split other) {
         other.next = next;
         next = Optional.of(other);
         return other;
@@ -187,10 +188,9 @@ final class Split<R> {
     }
 
     /** Keeps a page that has read so many stored bytes. */
-    void keep(SplitApi.Answer<R> answer, long readBytes, boolean isFull) {
+    void keep(Page answer, long readBytes, boolean isFull) {
         if (answer.nextToken().isPresent()) {
-            followedBy(
-                    new Split<>(partition, from, to, timeMs, answer.nextToken(), bytes - readBytes, canBeCut, isFull));
+            followedBy(new Split(partition, from, to, timeMs, answer.nextToken(), bytes - readBytes, canBeCut, isFull));
         }
         state = State.READ;
         page = Optional.of(answer);

@@ -3,6 +3,8 @@ package io.tidemark.client.split;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,13 +25,13 @@ import java.util.Queue;
  * time stands in. Forwards, that time is no certain limit. A search uses it all the same, because the next match can be hours
  * away. Any other read waits for the next record.
  */
-final class SplitMerge<R extends PlacedRecord> {
+final class SplitMerge {
     /** The caller holds a merged page while its memory is reserved again. So it ends after pages of this size. */
     private static final long PAGE_BYTES = 4 << 20;
 
     private final SplitRead read;
-    private final Queue<Lane<R>> lanes = new PriorityQueue<>(
-            Comparator.<Lane<R>>comparingLong(lane -> lane.turn).thenComparingInt(lane -> lane.first.partition));
+    private final Queue<Lane> lanes = new PriorityQueue<>(
+            Comparator.<Lane>comparingLong(lane -> lane.turn).thenComparingInt(lane -> lane.first.partition));
 
     private Optional<RuntimeException> damage = Optional.empty();
     private Optional<JsonNode> lastPlan = Optional.empty();
@@ -44,14 +46,14 @@ final class SplitMerge<R extends PlacedRecord> {
 
     // The page that is being filled.
     private ObjectNode fields = JsonNodeFactory.instance.objectNode();
-    private List<R> records = new ArrayList<>();
+    private List<ReadRecord> records = new ArrayList<>();
     private Map<Integer, Long> passed = new HashMap<>();
     private List<JsonNode> lastAnswers = new ArrayList<>();
     private long pageBytes;
 
     /** The splits of one partition that the merge has not left. */
-    static final class Lane<R> {
-        Split<R> first;
+    static final class Lane {
+        Split first;
 
         /** A time, which is negated backwards. The lowest goes first. */
         private long turn = Long.MIN_VALUE;
@@ -62,7 +64,7 @@ final class SplitMerge<R extends PlacedRecord> {
         /** A chain has read these bytes only when the next split has its turn. */
         private long unprovenBytes;
 
-        private Lane(Split<R> first) {
+        private Lane(Split first) {
             this.first = first;
         }
     }
@@ -73,11 +75,11 @@ final class SplitMerge<R extends PlacedRecord> {
         this.provenBytes = read.firstBytes();
     }
 
-    void addLane(Split<R> first) {
-        lanes.add(new Lane<>(first));
+    void addLane(Split first) {
+        lanes.add(new Lane(first));
     }
 
-    Collection<Lane<R>> lanes() {
+    Collection<Lane> lanes() {
         return lanes;
     }
 
@@ -94,7 +96,7 @@ final class SplitMerge<R extends PlacedRecord> {
     }
 
     /** Returns the split without which the merge cannot go on. */
-    Optional<Split<R>> awaited() {
+    Optional<Split> awaited() {
         return Optional.ofNullable(lanes.peek())
                 .filter(lane -> !lane.first.hasEnded() && turnOf(lane) == lane.turn)
                 .map(lane -> lane.first);
@@ -121,8 +123,8 @@ final class SplitMerge<R extends PlacedRecord> {
         return lanes.isEmpty();
     }
 
-    private boolean step(Lane<R> lane) {
-        Split<R> split = lane.first;
+    private boolean step(Lane lane) {
+        Split split = lane.first;
         long turn = turnOf(lane);
         if (turn != lane.turn) {
             lanes.remove();
@@ -160,8 +162,8 @@ final class SplitMerge<R extends PlacedRecord> {
         return true;
     }
 
-    private long turnOf(Lane<R> lane) {
-        Split<R> split = lane.first;
+    private long turnOf(Lane lane) {
+        Split split = lane.first;
         if (!read.mixesPartitions() || isInLoss) {
             return lane.turn;
         }
@@ -181,11 +183,11 @@ final class SplitMerge<R extends PlacedRecord> {
         return read.isBackward() ? -Math.max(-1, timeMs) : Math.max(-1, timeMs);
     }
 
-    private List<R> recordsOf(Split<R> split) {
+    private List<ReadRecord> recordsOf(Split split) {
         return split.page().isPresent() ? split.page().get().records() : List.of();
     }
 
-    private boolean stopAt(Split<R> split, RuntimeException failure) {
+    private boolean stopAt(Split split, RuntimeException failure) {
         isInLoss = false;
         boolean isDamaged = split.state() == Split.State.DAMAGED;
         if (isDamaged) {
@@ -222,8 +224,8 @@ final class SplitMerge<R extends PlacedRecord> {
         }
     }
 
-    private void leave(Lane<R> lane) {
-        Split<R> split = lane.first;
+    private void leave(Lane lane) {
+        Split split = lane.first;
         if (split.passesAll()) {
             passed.put(split.partition, split.lastOffset(read.isBackward()));
             split.page().ifPresent(page -> lastAnswers.add(page.fields()));
@@ -247,11 +249,11 @@ final class SplitMerge<R extends PlacedRecord> {
     }
 
     /** Returns what is merged. A loss that may still grow stays behind, with all else. */
-    MergedPage<R> takePage() {
+    Page takePage() {
         boolean isLast = lanes.isEmpty() && damage.isEmpty();
         if (isInLoss) {
             ObjectNode none = JsonNodeFactory.instance.objectNode().put("next_page_token", read.token());
-            return new MergedPage<>(none, List.of(), Map.of(), List.of(), /* isLast= */ false);
+            return new Page(none, List.of(), 0);
         }
         if (!isLast) {
             fields.put("next_page_token", read.token());
@@ -260,7 +262,7 @@ final class SplitMerge<R extends PlacedRecord> {
             fields.set("next_page_token", lastPlan.get().path("next_page_token"));
         }
         lastPlan.filter(any -> isLast).ifPresent(lastAnswers::add);
-        MergedPage<R> page = new MergedPage<>(fields, records, passed, lastAnswers, isLast);
+        Page page = new Page(fields, records, 0, passed, lastAnswers);
         fields = JsonNodeFactory.instance.objectNode();
         records = new ArrayList<>();
         passed = new HashMap<>();

@@ -1,6 +1,6 @@
 package io.tidemark.client.split;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.page.Page;
 import java.util.Map;
 
 /**
@@ -13,12 +13,7 @@ import java.util.Map;
  * @param memoryBytes for the answers that are on their way, or wait for their turn
  */
 public record SplitRead(
-        Kind kind,
-        boolean isSearch,
-        SplitApi.Answer<?> first,
-        Map<Integer, Long> seen,
-        int maxParallel,
-        long memoryBytes) {
+        Kind kind, boolean isSearch, Page first, Map<Integer, Long> seen, int maxParallel, long memoryBytes) {
     private static final long MEMORY_BYTES =
             Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 5);
 
@@ -36,13 +31,8 @@ public record SplitRead(
                 maxParallel, Math.max(1, first.fields().path("max_parallel").asInt()));
     }
 
-    public SplitRead(Kind kind, boolean isSearch, SplitApi.Answer<?> first, Map<Integer, Long> seen, int maxParallel) {
+    public SplitRead(Kind kind, boolean isSearch, Page first, Map<Integer, Long> seen, int maxParallel) {
         this(kind, isSearch, first, seen, maxParallel, MEMORY_BYTES);
-    }
-
-    /** Returns whether to leave the chain of pages. A page like this one could still be the last that the caller needs. */
-    public static boolean isWorthIt(JsonNode page, int records, long recordsLeft, int maxParallel) {
-        return page.has("max_parallel") && maxParallel > 1 && recordsLeft > records;
     }
 
     String token() {

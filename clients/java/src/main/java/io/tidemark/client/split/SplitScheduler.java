@@ -1,10 +1,8 @@
 package io.tidemark.client.split;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.page.Page;
 import io.tidemark.client.split.Split.State;
-import io.tidemark.client.split.SplitApi.Answer;
-import io.tidemark.client.split.SplitApi.Request;
-import io.tidemark.client.split.SplitApi.Trouble;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +16,7 @@ import java.util.Set;
  * <p><b>What must hold.</b> The splits that are started stay within the read's memory, and within {@link SplitSizes#RAMP}
  * times the bytes that a chain would have read by now. The split that the merge waits for starts in any case.
  */
-public final class SplitScheduler<R extends PlacedRecord> {
+public final class SplitScheduler {
     private static final int MAX_PLANNED_SPLITS = 2_000;
     private static final int PAGE_RECORDS = 20_000;
 
@@ -29,29 +27,64 @@ public final class SplitScheduler<R extends PlacedRecord> {
     private static final int MANY_WAITING = 4_000;
 
     private final SplitRead read;
-    private final SplitMerge<R> merge;
+    private final SplitMerge merge;
     private final SplitSizes sizes;
     private final RequestPace pace;
-    private final Comparator<Candidate<R>> urgency;
+    private final Comparator<Candidate> urgency;
 
     /** The last split of each partition that a later plan cuts further. */
-    private Map<Integer, Split<R>> rests = new HashMap<>();
+    private Map<Integer, Split> rests = new HashMap<>();
 
     private String restToken;
     private boolean isPlanning;
     private Optional<JsonNode> newestPlan = Optional.empty();
     private long wanted;
 
+    /**
+     * A request for a plan or a page.
+     *
+     * @param follows whether the request follows if the read does. A split never follows.
+     * @param limit of the splits in a plan, or of the records in a page
+     * @param bytes {@code split_bytes} for a plan, and {@code max_bytes} for a page
+     */
+    public record Request(boolean isPlan, String token, boolean follows, int limit, long bytes) {}
+
+    /** What a failure means for the read. */
+    public enum Trouble {
+        /** Status 429. No other status proves that there are too many requests: Lambda's throttle gives 503. */
+        THROTTLED,
+        /** Status 502 to 504, status 500 of a gateway, or a broken connection. */
+        TEMPORARY,
+        /** A damaged batch or a missing object, which stops only its partition. */
+        DAMAGE,
+        FINAL;
+
+        /**
+         * @param status 0 if there was no answer
+         * @param errorName the field {@code error_name} of the answer, or an empty text
+         * @param isTemporary whether the status or the connection allows another try
+         */
+        public static Trouble of(int status, String errorName, boolean isTemporary) {
+            if (errorName.equals("PARTITION_DAMAGED")) {
+                return DAMAGE;
+            }
+            if (isTemporary) {
+                return status == 429 ? THROTTLED : TEMPORARY;
+            }
+            return FINAL;
+        }
+    }
+
     /** A request that has started. */
-    public static final class Call<R> {
+    public static final class Call {
         public final Request request;
 
         /** Empty for a plan of the whole rest. */
-        private final Optional<Split<R>> split;
+        private final Optional<Split> split;
 
         private final int halvings;
 
-        private Call(Request request, Optional<Split<R>> split, int halvings) {
+        private Call(Request request, Optional<Split> split, int halvings) {
             this.request = request;
             this.split = split;
             this.halvings = halvings;
@@ -67,7 +100,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
     public record Progress(long readBytes, long totalBytes, Optional<String> limitingSetting) {}
 
     /** @param depth how many splits of its partition are before it */
-    private record Candidate<R>(Split<R> split, int depth) {}
+    private record Candidate(Split split, int depth) {}
 
     /** The sums over all splits that the merge has not left. */
     private final class Survey {
@@ -78,19 +111,19 @@ public final class SplitScheduler<R extends PlacedRecord> {
         long uncutBytes;
         int waiting;
         int fewestBeforeARest = Integer.MAX_VALUE;
-        Optional<Candidate<R>> mostUrgent = Optional.empty();
+        Optional<Candidate> mostUrgent = Optional.empty();
 
         Survey() {
             merge.lanes().forEach(lane -> add(lane.first));
         }
 
-        private void add(Split<R> first) {
+        private void add(Split first) {
             int waitingBefore = waiting;
             int depth = 0;
-            for (Optional<Split<R>> next = Optional.of(first);
+            for (Optional<Split> next = Optional.of(first);
                     next.isPresent();
                     next = next.get().next(), depth++) {
-                Split<R> split = next.get();
+                Split split = next.get();
                 if (split.state() == State.UNCUT) {
                     uncutBytes += split.bytes();
                     fewestBeforeARest = Math.min(fewestBeforeARest, waiting - waitingBefore);
@@ -102,7 +135,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
                     startedBytes += split.bytes();
                     doneBytes += split.hasEnded() ? split.bytes() : 0;
                 } else if (waiting++ == waitingBefore) {
-                    Candidate<R> own = new Candidate<>(split, depth);
+                    Candidate own = new Candidate(split, depth);
                     mostUrgent = mostUrgent
                             .filter(other -> urgency.compare(other, own) < 0)
                             .or(() -> Optional.of(own));
@@ -115,19 +148,19 @@ public final class SplitScheduler<R extends PlacedRecord> {
     public SplitScheduler(SplitRead read, long wanted, long nowMs) {
         this.read = read;
         this.wanted = wanted;
-        this.merge = new SplitMerge<>(read);
+        this.merge = new SplitMerge(read);
         this.sizes = new SplitSizes(read);
         this.pace = new RequestPace(read.maxParallel(), nowMs);
         this.restToken = read.token();
         // A search takes the splits by their times. Any other mix needs some of each partition, whatever their times
         // are.
-        this.urgency = Comparator.<Candidate<R>>comparingLong(next -> !read.mixesPartitions()
+        this.urgency = Comparator.<Candidate>comparingLong(next -> !read.mixesPartitions()
                         ? 0
                         : !read.isSearch()
                                 ? next.depth()
                                 : read.isBackward() ? -next.split().timeMs : next.split().timeMs)
                 .thenComparingInt(next -> next.split().partition);
-        Split<R> all = Split.ofAll(read);
+        Split all = Split.ofAll(read);
         rests.put(all.partition, all);
         merge.addLane(all);
     }
@@ -138,7 +171,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         return merge.advance(recordsWanted);
     }
 
-    public MergedPage<R> takePage() {
+    public Page takePage() {
         return merge.takePage();
     }
 
@@ -164,12 +197,12 @@ public final class SplitScheduler<R extends PlacedRecord> {
     }
 
     /** Returns a request that starts now. The caller must report its end. */
-    public Optional<Call<R>> start(long nowMs) {
+    public Optional<Call> start(long nowMs) {
         if (!pace.hasRoom() || nowMs < pace.nextStartMs()) {
             return Optional.empty();
         }
         Survey now = new Survey();
-        Optional<Split<R>> awaited = merge.awaited().filter(Split::isWaiting);
+        Optional<Split> awaited = merge.awaited().filter(Split::isWaiting);
         if (awaited.filter(split -> split.state() != State.UNCUT).isPresent()) {
             return start(awaited.get(), Long.MAX_VALUE, nowMs);
         }
@@ -195,7 +228,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
                         < pace.width();
     }
 
-    private Call<R> plan(Survey now, long nowMs) {
+    private Call plan(Survey now, long nowMs) {
         isPlanning = true;
         int partitions = newestPlan.isPresent()
                 ? partitions()
@@ -203,7 +236,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         long bytes = sizes.forPlan(now.cutBytes, now.uncutBytes, partitions, pace.width());
         int limit = Math.max(
                 2 * Math.min(pace.width(), 16), Math.max(pace.width(), read.mixesPartitions() ? partitions : 0));
-        return new Call<>(
+        return new Call(
                 new Request(
                         /* isPlan= */ true,
                         restToken,
@@ -214,7 +247,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
                 pace.start(nowMs));
     }
 
-    private Optional<Call<R>> start(Split<R> split, long freeBytes, long nowMs) {
+    private Optional<Call> start(Split split, long freeBytes, long nowMs) {
         String token = split.token.orElseThrow();
         long fitting = sizes.fittingBytes(partitions());
         Request request;
@@ -235,10 +268,10 @@ public final class SplitScheduler<R extends PlacedRecord> {
             split.startPage(reserved);
             request = new Request(/* isPlan= */ false, token, /* follows= */ false, limit, pageBytes);
         }
-        return Optional.of(new Call<>(request, Optional.of(split), pace.start(nowMs)));
+        return Optional.of(new Call(request, Optional.of(split), pace.start(nowMs)));
     }
 
-    public void answered(Call<R> call, Answer<R> answer) {
+    public void answered(Call call, Page answer) {
         pace.answered();
         if (call.split.isEmpty()) {
             addPlan(answer.fields());
@@ -254,11 +287,11 @@ public final class SplitScheduler<R extends PlacedRecord> {
             failRests(new ChainNeeded());
             return;
         }
-        Map<Integer, Split<R>> lastSplits = new HashMap<>(rests);
+        Map<Integer, Split> lastSplits = new HashMap<>(rests);
         rests.values().forEach(Split::giveWay);
         rests = new HashMap<>();
         for (JsonNode entry : plan.path("splits")) {
-            Split<R> split = Split.of(entry, Optional.empty(), /* canBeCut= */ true, read);
+            Split split = Split.of(entry, Optional.empty(), /* canBeCut= */ true, read);
             Optional.ofNullable(lastSplits.put(split.partition, split))
                     .ifPresentOrElse(before -> before.followedBy(split), () -> merge.addLane(split));
             if (split.state() == State.UNCUT) {
@@ -282,8 +315,8 @@ public final class SplitScheduler<R extends PlacedRecord> {
                                 .size()));
     }
 
-    private void replace(Split<R> whole, Answer<R> plan, long splitBytes) {
-        Split<R> last = whole;
+    private void replace(Split whole, Page plan, long splitBytes) {
+        Split last = whole;
         for (JsonNode entry : plan.fields().path("splits")) {
             boolean canBeCut = !entry.has("page_token") || entry.path("bytes").asLong() <= splitBytes;
             last = last.followedBy(Split.of(entry, plan.nextToken(), canBeCut, read));
@@ -291,7 +324,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         whole.giveWay();
     }
 
-    private void addPage(Split<R> split, Answer<R> page, long pageBytes) {
+    private void addPage(Split split, Page page, long pageBytes) {
         long readBytes = page.nextToken().isEmpty()
                 ? split.bytes()
                 : Math.min(split.bytes(), page.fields().path("read_bytes").asLong());
@@ -310,7 +343,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         }
     }
 
-    public void failed(Call<R> call, RuntimeException failure, Trouble trouble, long nowMs) {
+    public void failed(Call call, RuntimeException failure, Trouble trouble, long nowMs) {
         isPlanning &= call.split.isPresent();
         if (trouble == Trouble.TEMPORARY || trouble == Trouble.THROTTLED) {
             pace.failed(call.halvings, trouble == Trouble.THROTTLED, nowMs);
@@ -325,7 +358,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
             failRests(failure);
             return;
         }
-        Split<R> split = call.split.get();
+        Split split = call.split.get();
         if (trouble == Trouble.DAMAGE && split.canBeCut && read.mixesPartitions() && !call.request.isPlan()) {
             split.suspect();
         } else {
@@ -333,7 +366,7 @@ public final class SplitScheduler<R extends PlacedRecord> {
         }
     }
 
-    private boolean isAwaited(Call<R> call) {
+    private boolean isAwaited(Call call) {
         return merge.awaited()
                 .filter(split -> call.split.map(split::equals).orElse(split.state() == State.UNCUT))
                 .isPresent();

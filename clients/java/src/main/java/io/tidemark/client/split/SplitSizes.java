@@ -1,5 +1,7 @@
 package io.tidemark.client.split;
 
+import io.tidemark.client.page.Page;
+
 /** Chooses the sizes of splits and of their pages, from what the recent pages have returned. */
 final class SplitSizes {
     /** A read is at most this many times further ahead than it has certainly had to come. */
@@ -36,7 +38,7 @@ final class SplitSizes {
         note(read.first(), read.firstBytes());
     }
 
-    void note(SplitApi.Answer<?> page, long stored) {
+    void note(Page page, long stored) {
         answerBytes = DECAY * answerBytes + (page.records().isEmpty() ? 0 : page.sizeBytes());
         storedBytes = DECAY * storedBytes + stored;
     }
@@ -87,13 +89,13 @@ final class SplitSizes {
     }
 
     /** Returns {@code max_bytes} for a split. A search leaves some room for a sudden heap of matches. */
-    long pageBytes(Split<?> split, int partitions, int width) {
+    long pageBytes(Split split, int partitions, int width) {
         long likely = Math.max((long) (2 * share() * split.bytes()), read.memoryBytes() / (4L * width));
         return split.followsFullPage ? largestPage(partitions) : Math.max(1, Math.min(largestPage(partitions), likely));
     }
 
     /** A page has at least one record, which can be larger than {@code max_bytes}. */
-    long reservedBytes(Split<?> split, long pageBytes) {
+    long reservedBytes(Split split, long pageBytes) {
         return Math.max(
                 Math.max(pageBytes, split.memoryBytes()), Math.min(MAX_PAGE_BYTES, (long) (share() * split.bytes())));
     }

@@ -58,7 +58,9 @@ public class LineWriter {
         /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
         public boolean blamesARecord() {
             int status = problem.status();
-            return status == 413 || status == 422 || (status == 400 && problem.kafkaError().isEmpty());
+            return status == 413
+                    || status == 422
+                    || (status == 400 && problem.kafkaError().isEmpty());
         }
     }
 
@@ -84,7 +86,9 @@ public class LineWriter {
         do {
             size += waiting.getFirst().size();
             batch.add(waiting.removeFirst());
-        } while (!waiting.isEmpty() && batch.size() < MAX_RECORDS && size + waiting.getFirst().size() <= batchBytes);
+        } while (!waiting.isEmpty()
+                && batch.size() < MAX_RECORDS
+                && size + waiting.getFirst().size() <= batchBytes);
         return batch;
     }
 
@@ -103,15 +107,21 @@ public class LineWriter {
         List<Line> batch = lines;
         for (int attempt = 1; ; attempt++) {
             List<Failure> failures = send(batch, Duration.ofNanos(endNanos - System.nanoTime()));
-            batch = failures.stream().map(Failure::line).sorted(Comparator.comparingLong(Line::number)).toList();
-            boolean isKnown = failures.stream().noneMatch(failure -> failure.problem().mayHaveApplied());
+            batch = failures.stream()
+                    .map(Failure::line)
+                    .sorted(Comparator.comparingLong(Line::number))
+                    .toList();
+            boolean isKnown =
+                    failures.stream().noneMatch(failure -> failure.problem().mayHaveApplied());
             if (isKnown && batch.size() > 1 && mayHalve(failures)) {
                 return halve(batch, failures);
             }
             long pauseNanos = api.pause(attempt).toNanos();
             if (batch.isEmpty()
                     || !isKnown
-                    || !failures.stream().allMatch(failure -> failure.thrown().isEmpty() && failure.problem().isTemporary())
+                    || !failures.stream()
+                            .allMatch(failure -> failure.thrown().isEmpty()
+                                    && failure.problem().isTemporary())
                     || pauseNanos >= endNanos - System.nanoTime()
                     || Thread.currentThread().isInterrupted()) {
                 return failures;
@@ -136,7 +146,8 @@ public class LineWriter {
     }
 
     private List<Failure> send(List<Line> batch, Duration time) {
-        byte[] body = batch.stream().map(Line::json).collect(Collectors.joining()).getBytes(UTF_8);
+        byte[] body =
+                batch.stream().map(Line::json).collect(Collectors.joining()).getBytes(UTF_8);
         try {
             byte[] answer = api.write(path, nextHeaders(), body, batch.size(), time);
             return failuresIn(batch, new String(answer, UTF_8).lines().toList());
@@ -155,11 +166,13 @@ public class LineWriter {
         while (true) {
             String body = "{\"entries\":[" + String.join(",", entries) + "],\"condition\":" + condition + "}";
             try {
-                JsonNode answer = api.parse(api.write(path + ":batch", headers, body.getBytes(UTF_8), 0, api.timeout()));
+                JsonNode answer =
+                        api.parse(api.write(path + ":batch", headers, body.getBytes(UTF_8), 0, api.timeout()));
                 JsonNode stored = answer.path("successes");
                 stored.forEach(report -> ((ObjectNode) report).put("error_code", 200));
                 JsonNode reports = stored.isEmpty() ? answer.path("failures") : stored;
-                return failuresIn(batch, reports.valueStream().map(JsonNode::toString).toList());
+                return failuresIn(
+                        batch, reports.valueStream().map(JsonNode::toString).toList());
             } catch (RuntimeException e) {
                 Problem problem = problemOf(e);
                 if (problem.code() != UNFINISHED_CHECK) {
@@ -193,7 +206,8 @@ public class LineWriter {
             Line line = batch.get(i);
             lastReport = reports.get(i);
             if (!isPlainSuccess(lastReport)) {
-                problemIn(lastReport()).ifPresent(problem -> failures.add(new Failure(line, problem, Optional.empty())));
+                problemIn(lastReport())
+                        .ifPresent(problem -> failures.add(new Failure(line, problem, Optional.empty())));
             }
         }
         failures.sort(Comparator.comparing(Failure::isInnocent));

@@ -1,9 +1,9 @@
 package io.tidemark.client.split;
 
-import io.tidemark.client.split.ModelledTopic.Block;
-import io.tidemark.client.split.SplitApi.Answer;
-import io.tidemark.client.split.SplitApi.Trouble;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.split.SplitScheduler.Call;
+import io.tidemark.client.split.SplitScheduler.Trouble;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,7 +37,7 @@ final class ModelledRead {
     /** What the caller needs for a record. */
     long printMs;
 
-    final List<Block> records = new ArrayList<>();
+    final List<ReadRecord> records = new ArrayList<>();
     final List<Long> startsMs = new ArrayList<>();
     long nowMs;
     int mostRunning;
@@ -52,7 +52,7 @@ final class ModelledRead {
     private int restored = 1;
     private int busy;
 
-    private record Running(long endMs, Call<Block> call, Optional<Answer<Block>> answer) {}
+    private record Running(long endMs, Call call, Optional<Page> answer) {}
 
     ModelledRead(ModelledTopic topic) {
         this.topic = topic;
@@ -63,9 +63,9 @@ final class ModelledRead {
         int firstBlocks = isSearch
                 ? topic.pageBlocks(ModelledTopic.PAGE_BLOCKS + (topic.mixes ? topic.ends.length : 0))
                 : topic.mixes ? Math.max(16, topic.ends.length) : 16;
-        Answer<Block> first = topic.firstPage(firstBlocks);
+        Page first = topic.firstPage(firstBlocks);
         nowMs = restoreMs + timeFor(topic.readBytes);
-        SplitScheduler<Block> scheduler = new SplitScheduler<>(
+        SplitScheduler scheduler = new SplitScheduler(
                 new SplitRead(
                         topic.mixes ? SplitRead.Kind.TIME : SplitRead.Kind.PARTITION,
                         isSearch,
@@ -77,7 +77,7 @@ final class ModelledRead {
                 nowMs);
         for (long callerMs = nowMs; ; ) {
             if (nowMs >= callerMs && scheduler.advance(wanted - records.size())) {
-                MergedPage<Block> page = scheduler.takePage();
+                Page page = scheduler.takePage();
                 records.addAll(page.records());
                 callerMs = nowMs + printMs * page.records().size();
                 progress = scheduler.progress();
@@ -108,7 +108,7 @@ final class ModelledRead {
         return read(/* isSearch= */ false, Long.MAX_VALUE, Map.of());
     }
 
-    private void start(Call<Block> call) {
+    private void start(Call call) {
         startsMs.add(nowMs);
         if (busy == functions || isOutage.test(nowMs)) {
             refused++;
@@ -116,7 +116,7 @@ final class ModelledRead {
             return;
         }
         long before = topic.readBytes;
-        Answer<Block> answer = topic.answer(call.request);
+        Page answer = topic.answer(call.request);
         mostRunning = Math.max(mostRunning, ++busy);
         long workMs = call.request.isPlan() ? planMs : timeFor(topic.readBytes - before);
         running.add(new Running(nowMs + workMs + (busy > restored ? restoreMs : 0), call, Optional.of(answer)));
@@ -127,7 +127,7 @@ final class ModelledRead {
         return overheadMs + (long) (msPerMegabyte * topic.inflation * bytes / 1e6);
     }
 
-    private void end(Running ended, SplitScheduler<Block> scheduler) {
+    private void end(Running ended, SplitScheduler scheduler) {
         if (ended.answer().isEmpty()) {
             scheduler.failed(ended.call(), new IllegalStateException("refused"), Trouble.TEMPORARY, nowMs);
             return;

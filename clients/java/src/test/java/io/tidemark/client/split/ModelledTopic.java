@@ -2,9 +2,12 @@ package io.tidemark.client.split;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.client.split.SplitApi.Answer;
-import io.tidemark.client.split.SplitApi.Request;
+import io.tidemark.client.page.Page;
+import io.tidemark.client.page.Payload;
+import io.tidemark.client.page.ReadRecord;
+import io.tidemark.client.split.SplitScheduler.Request;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -41,7 +44,10 @@ final class ModelledTopic {
 
     long readBytes;
 
-    record Block(int partition, long offset, long timestampMs) implements PlacedRecord {}
+    static ReadRecord block(int partition, long offset, long timestampMs) {
+        return new ReadRecord(
+                partition, offset, timestampMs, "", Payload.NONE, Payload.NONE, MissingNode.getInstance());
+    }
 
     ModelledTopic(int partitions, IntToLongFunction bytes, int maxParallel, boolean mixes) {
         this.ends = IntStream.range(0, partitions)
@@ -65,7 +71,7 @@ final class ModelledTopic {
     }
 
     /** Returns an empty first page that has read so many blocks, as the order of the read takes them. */
-    Answer<Block> firstPage(int blocks) {
+    Page firstPage(int blocks) {
         long[] next = new long[ends.length];
         for (int i = 0; i < blocks; i++) {
             next[mixes ? i % next.length : 0]++;
@@ -73,10 +79,10 @@ final class ModelledTopic {
         readBytes += blocks * BLOCK;
         ObjectNode fields = fields(token(next)).put("read_bytes", blocks * BLOCK);
         Arrays.stream(ends).forEach(fields.putArray("end_offsets")::add);
-        return new Answer<>(fields, List.of(), 0);
+        return new Page(fields, List.of(), 0);
     }
 
-    Answer<Block> answer(Request request) {
+    Page answer(Request request) {
         long[] numbers = Arrays.stream(request.token().split(" ", -1))
                 .mapToLong(Long::parseLong)
                 .toArray();
@@ -89,13 +95,13 @@ final class ModelledTopic {
         }
         ObjectNode plan = fields("");
         long next = cut(partition, numbers[1], numbers[2], request.limit(), request, plan.putArray("splits"));
-        return new Answer<>(
+        return new Page(
                 next < numbers[2] ? plan.put("next_page_token", partition + " " + next + " " + numbers[2]) : plan,
                 List.of(),
                 0);
     }
 
-    private Answer<Block> plan(long[] next, Request request) {
+    private Page plan(long[] next, Request request) {
         ArrayNode splits = JsonNodeFactory.instance.arrayNode();
         long open =
                 IntStream.range(0, ends.length).filter(i -> next[i] < ends[i]).count();
@@ -110,7 +116,7 @@ final class ModelledTopic {
             }
         }
         ObjectNode plan = fields(Arrays.equals(next, ends) ? "" : token(next));
-        return new Answer<>(plan.set("splits", splits), List.of(), 0);
+        return new Page(plan.set("splits", splits), List.of(), 0);
     }
 
     private long cut(int partition, long from, long end, long share, Request request, ArrayNode splits) {
@@ -132,21 +138,21 @@ final class ModelledTopic {
         return next;
     }
 
-    private Answer<Block> page(int partition, long from, long end, Request request) {
-        List<Block> records = new ArrayList<>();
+    private Page page(int partition, long from, long end, Request request) {
+        List<ReadRecord> records = new ArrayList<>();
         long next = from;
         for (; next < Math.min(end, from + pageBlocks(PAGE_BLOCKS)) && records.size() < request.limit(); next++) {
             if (matches.test(next)) {
                 if (!records.isEmpty() && (records.size() + 1) * recordBytes > request.bytes()) {
                     break;
                 }
-                records.add(new Block(partition, next, timeAt(partition, next)));
+                records.add(block(partition, next, timeAt(partition, next)));
             }
         }
         readBytes += (next - from) * BLOCK;
         ObjectNode fields =
                 fields(next < end ? partition + " " + next + " " + end : "").put("read_bytes", (next - from) * BLOCK);
-        return new Answer<>(fields, Collections.unmodifiableList(records), records.size() * recordBytes * 3 / 4);
+        return new Page(fields, Collections.unmodifiableList(records), records.size() * recordBytes * 3 / 4);
     }
 
     private ObjectNode fields(String nextToken) {

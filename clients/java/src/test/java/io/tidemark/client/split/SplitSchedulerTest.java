@@ -5,7 +5,7 @@ import static io.tidemark.client.split.ModelledTopic.BLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.client.split.ModelledTopic.Block;
+import io.tidemark.client.page.ReadRecord;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -32,7 +32,9 @@ class SplitSchedulerTest {
         ModelledRead read = new ModelledRead(topic).search();
 
         assertThat(topic.readBytes).isEqualTo(topic.bytes());
-        assertThat(read.records).hasSize(6 * 546).isSortedAccordingTo(Comparator.comparingLong(Block::timestampMs));
+        assertThat(read.records)
+                .hasSize(6 * 546)
+                .isSortedAccordingTo(Comparator.comparingLong(ReadRecord::timestampMs));
         assertThat(read.mostRunning).isBetween(300, 400);
         assertThat(read.startsMs.size()).isBetween(1_280, 2_800);
         assertThat(IntStream.range(251, read.startsMs.size())
@@ -95,7 +97,7 @@ class SplitSchedulerTest {
 
             long chainBytes = match * BLOCK * (mixes ? partitions : 1);
             long pageBytes = (ModelledTopic.PAGE_BLOCKS + partitions) * BLOCK;
-            assertThat(read.records).containsExactly(new Block(0, match, topic.timeAt(0, match)));
+            assertThat(read.records).containsExactly(ModelledTopic.block(0, match, topic.timeAt(0, match)));
             assertThat(topic.readBytes).as("%s of the topic", part).isLessThanOrEqualTo(4 * chainBytes + pageBytes);
         }
     }
@@ -159,7 +161,7 @@ class SplitSchedulerTest {
 
         read.search();
 
-        assertThat(read.records).hasSize(4_000).isSortedAccordingTo(Comparator.comparingLong(Block::offset));
+        assertThat(read.records).hasSize(4_000).isSortedAccordingTo(Comparator.comparingLong(ReadRecord::offset));
         assertThat(read.mostHeldBytes).isLessThan(MEMORY_BYTES + 12_000_000);
         // One request after the other would need 40 s for the heap alone.
         assertThat(read.nowMs).isLessThan(20_000);

@@ -2,7 +2,7 @@ package io.tidemark.client.split;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.client.split.SplitApi.Trouble;
+import io.tidemark.client.split.SplitScheduler.Trouble;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

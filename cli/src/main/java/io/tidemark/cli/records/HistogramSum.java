@@ -1,0 +1,41 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+
+/** Adds up the last answers of the splits of a histogram, and of their plan. That has the counts of the chain before them. */
+final class HistogramSum {
+    /** In the end, this is the answer that the chain would end with. */
+    final ObjectNode sum;
+
+    HistogramSum(JsonNode first) {
+        sum = first.<ObjectNode>deepCopy().retain("data");
+        sum.path("data")
+                .forEach(bucket -> ((ObjectNode) bucket).put("at_least", 0L).put("at_most", 0L));
+    }
+
+    void add(JsonNode answer) {
+        for (int i = 0; i < sum.path("data").size(); i++) {
+            for (String bound : List.of("at_least", "at_most")) {
+                increase(
+                        (ObjectNode) sum.path("data").path(i),
+                        bound,
+                        answer.path("data").path(i));
+            }
+        }
+        UncomparedWarning.requireDecimalMark(answer);
+        if (answer.has("uncompared")) {
+            ObjectNode uncompared = sum.withObjectProperty("uncompared");
+            increase(uncompared, "count", answer.path("uncompared"));
+            // The plan comes last, but has counted the first records.
+            if (answer.has("splits") || !uncompared.has("example")) {
+                uncompared.set("example", answer.at("/uncompared/example"));
+            }
+        }
+    }
+
+    private static void increase(ObjectNode sum, String name, JsonNode part) {
+        sum.put(name, sum.path(name).asLong() + part.path(name).asLong());
+    }
+}

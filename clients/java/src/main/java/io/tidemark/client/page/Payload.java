@@ -1,0 +1,81 @@
+package io.tidemark.client.page;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key or a value, in the form in which it has arrived: as a text, as bytes, or not at all.
+ *
+ * @param binary can be a part of a whole page
+ * @param decoded present if it has a schema
+ */
+public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Optional<Decoded> decoded) {
+    public static final Payload NONE = new Payload(null, null, Optional.empty());
+
+    /**
+     * What the API has made of a key or value with a schema. These are its texts, because a tree would change the numbers.
+     *
+     * @param json the whole object of the API
+     * @param data the JSON in it; empty if it has an error instead
+     */
+    public record Decoded(String json, Optional<String> data, Optional<String> error) {}
+
+    public static Payload of(String text) {
+        return new Payload(text, null, Optional.empty());
+    }
+
+    static Payload of(ByteBuffer bytes) {
+        return new Payload(null, bytes, Optional.empty());
+    }
+
+    Payload with(Optional<Decoded> other) {
+        return other.isEmpty() ? this : new Payload(string, binary, other);
+    }
+
+    public boolean isNull() {
+        return string == null && binary == null;
+    }
+
+    /** Returns about the number of bytes. */
+    public int size() {
+        return string != null ? string.length() : binary != null ? binary.remaining() : 0;
+    }
+
+    /** Returns a copy, which is empty for null. */
+    public byte[] bytes() {
+        return binary != null
+                ? Arrays.copyOfRange(binary.array(), binary.position(), binary.limit())
+                : string != null ? string.getBytes(UTF_8) : new byte[0];
+    }
+
+    public Optional<byte[]> stored() {
+        return isNull() ? Optional.empty() : Optional.of(bytes());
+    }
+
+    /** Returns empty unless the bytes are UTF-8. Null gives an empty text. */
+    public Optional<String> text() {
+        try {
+            return Optional.of(
+                    binary != null
+                            ? UTF_8.newDecoder().decode(binary.duplicate()).toString()
+                            : string != null ? string : "");
+        } catch (CharacterCodingException e) {
+            return Optional.empty();
+        }
+    }
+
+    public String base64() {
+        return Base64.getEncoder().encodeToString(bytes());
+    }
+
+    /** Returns the text for people: the decoded JSON if there is any. */
+    public String shown() {
+        return decoded.flatMap(Decoded::data).or(this::text).orElseGet(() -> "base64:" + base64());
+    }
+}

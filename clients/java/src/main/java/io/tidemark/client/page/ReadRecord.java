@@ -1,0 +1,147 @@
+package io.tidemark.client.page;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.Payload.Decoded;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A record in an answer of the API. A tree for each record would take most of the time of a read.
+ *
+ * @param others the fields that most records lack, such as headers
+ */
+public record ReadRecord(
+        int partition,
+        long offset,
+        long timestampMs,
+        String timestampType,
+        Payload key,
+        Payload value,
+        JsonNode others) {
+    static final ObjectNode NO_OTHERS = Page.JSON.createObjectNode();
+
+    public static ReadRecord of(JsonNode record) {
+        byte[] source = record.toString().getBytes(UTF_8);
+        try (JsonParser json = Page.JSON.createParser(source)) {
+            json.nextToken();
+            return read(json, source);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Reads the object at whose start the parser stands. */
+    static ReadRecord read(JsonParser json, byte[] source) throws IOException {
+        int partition = 0;
+        long offset = 0;
+        long timestampMs = 0;
+        String timestampType = "";
+        Payload key = Payload.NONE;
+        Payload value = Payload.NONE;
+        Optional<Decoded> decodedKey = Optional.empty();
+        Optional<Decoded> decodedValue = Optional.empty();
+        ObjectNode others = null;
+        for (String name; (name = json.nextFieldName()) != null; ) {
+            json.nextToken();
+            switch (name) {
+                case "partition_id" -> partition = json.getValueAsInt();
+                case "offset" -> offset = json.getValueAsLong();
+                case "timestamp" -> timestampMs = json.getValueAsLong();
+                case "timestamp_type" -> timestampType = json.getText();
+                case "key" -> key = payload(json);
+                case "value" -> value = payload(json);
+                case "decoded_key" -> decodedKey = Optional.of(decoded(json, source));
+                case "decoded_value" -> decodedValue = Optional.of(decoded(json, source));
+                case "headers" -> {
+                    while (json.nextToken() == JsonToken.START_OBJECT) {
+                        others = others == null ? NO_OTHERS.objectNode() : others;
+                        others.withArrayProperty(name).add(json.<JsonNode>readValueAsTree());
+                    }
+                }
+                default ->
+                    others = (others == null ? NO_OTHERS.objectNode() : others).set(name, json.readValueAsTree());
+            }
+        }
+        return new ReadRecord(
+                partition,
+                offset,
+                timestampMs,
+                timestampType,
+                key.with(decodedKey),
+                value.with(decodedValue),
+                others == null ? NO_OTHERS : others);
+    }
+
+    private static Payload payload(JsonParser json) throws IOException {
+        String data = null;
+        boolean isBase64 = false;
+        if (json.isExpectedStartObjectToken()) {
+            for (String name; (name = json.nextFieldName()) != null; ) {
+                json.nextToken();
+                switch (name) {
+                    case "type" -> isBase64 = json.getText().equals("BINARY");
+                    case "data" -> data = json.getValueAsString();
+                    default -> json.skipChildren();
+                }
+            }
+        }
+        if (data == null) {
+            return Payload.NONE;
+        }
+        return isBase64 ? Payload.of(ByteBuffer.wrap(Base64.getDecoder().decode(data))) : Payload.of(data);
+    }
+
+    private static Decoded decoded(JsonParser json, byte[] source) throws IOException {
+        long start = json.currentTokenLocation().getByteOffset();
+        Optional<String> data = Optional.empty();
+        Optional<String> error = Optional.empty();
+        for (String name; (name = json.nextFieldName()) != null; ) {
+            json.nextToken();
+            long from = json.currentTokenLocation().getByteOffset();
+            json.skipChildren().finishToken();
+            if (name.equals("data")) {
+                data = Optional.of(textUpToHere(json, source, from));
+            } else if (name.equals("error")) {
+                error = Optional.of(json.getText());
+            }
+        }
+        return new Decoded(textUpToHere(json, source, start), data, error);
+    }
+
+    private static String textUpToHere(JsonParser json, byte[] source, long from) {
+        return new String(source, (int) from, (int) (json.currentLocation().getByteOffset() - from), UTF_8);
+    }
+
+    /** Returns an array, or a missing node if there are none. */
+    public JsonNode headers() {
+        return others.path("headers");
+    }
+
+    /** Returns the names of the fields that are true, such as {@code aborted} and {@code too_large}. */
+    public List<String> flags() {
+        return others.isEmpty()
+                ? List.of()
+                : others.propertyStream()
+                        .filter(field -> field.getValue().booleanValue())
+                        .map(Map.Entry::getKey)
+                        .toList();
+    }
+
+    public boolean isDecoded() {
+        return key.decoded().isPresent() || value.decoded().isPresent();
+    }
+
+    public boolean isTooLarge() {
+        return others.has("too_large");
+    }
+}
