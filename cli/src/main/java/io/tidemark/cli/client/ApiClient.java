@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
-import io.tidemark.client.Tidemark;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.transport.Cluster;
 import io.tidemark.client.transport.Endpoints;
@@ -110,6 +109,7 @@ public final class ApiClient implements Cluster {
     }
 
     /** Returns a client that throws {@link ApiOutage} at the first temporary error. */
+    @Override
     public ApiClient withoutRetries() {
         return new ApiClient(this, retrier.once(), MAX_TIME);
     }
@@ -125,13 +125,6 @@ public final class ApiClient implements Cluster {
     /** Returns a client for the schema registry of the same server. */
     public RegistryClient registry() {
         return new RegistryClient(new ApiClient(base, login, trust, Peer.REGISTRY, environment));
-    }
-
-    /** Returns the Java client for the same cluster and login. */
-    public Tidemark client() {
-        Tidemark.Builder client =
-                login.forClient().apply(Tidemark.builder().url(prefix).timeout(OUTAGE_TIME));
-        return trust.authorities().map(client::ca).orElse(client).connect();
     }
 
     public NameHints hints() {
@@ -177,6 +170,11 @@ public final class ApiClient implements Cluster {
      */
     public byte[] reports(ApiCall write, int lines) {
         return send(prefix, write, answer -> answer.isSuccess() || answer.hasReports(lines));
+    }
+
+    @Override
+    public byte[] read(String path, Map<String, String> headers, JsonNode body) {
+        return bytes(ApiCall.json("POST", path, body).withHeaders(headers).repeatable());
     }
 
     @Override

@@ -39,7 +39,7 @@ public final class NameHints {
     }
 
     /** Returns the hint for a name in the path of a refused call. */
-    public String path(String path) {
+    String path(String path) {
         Matcher parts = PATH.matcher(path);
         if (!parts.lookingAt()) {
             return "";

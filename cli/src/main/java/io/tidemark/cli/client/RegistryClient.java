@@ -34,7 +34,6 @@ public final class RegistryClient {
                 .orElse(Login.NONE);
         Login login = new Login(
                 given.credentials(),
-                given.forClient(),
                 "refused the login. Give --source-user and TIDEMARK_SOURCE_PASSWORD, or TIDEMARK_SOURCE_TOKEN.");
         return new RegistryClient(
                 new ApiClient(base, login, new ServerTrust(ca), ApiClient.Peer.OTHER_REGISTRY, environment));

@@ -1,6 +1,8 @@
 package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -8,10 +10,8 @@ import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.client.Group;
-import io.tidemark.client.Query;
 import io.tidemark.client.Stats;
-import io.tidemark.client.Tidemark;
-import io.tidemark.client.TidemarkException;
+import io.tidemark.client.stats.StatsRead;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "  tidemark stats readings --group-by key --last temp"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class StatsCommand implements Runnable {
+public final class StatsCommand implements Runnable, StatsRead.Caller {
     @Spec
     CommandSpec spec;
 
@@ -138,38 +138,48 @@ public final class StatsCommand implements Runnable {
     }
 
     private Stats ask(ApiClient api, Map<String, String> selected) {
-        Query query = Query.all()
-                .parameters(selected)
-                .parameters(filter.parameters())
-                .parameters(conditions.parameters())
-                .groupBy(StatsColumn.fields(groupBy).toArray(String[]::new))
-                .numbers(StatsColumn.fields(Stream.of(sum, avg, min, max)
-                                .flatMap(List::stream)
-                                .toList())
-                        .toArray(String[]::new))
-                .last(StatsColumn.fields(last).toArray(String[]::new))
-                .maxGroups(maxGroups)
-                .parallel(parallel.requests)
-                .onWarning(warnings::add)
-                .onLost(lost -> {
-                    firstLoss = lostOffsets > 0
-                            ? firstLoss
-                            : String.valueOf(lost.getMessage()).replaceFirst(" To go on.*", "");
-                    lostOffsets += lost.toOffset() - lost.fromOffset();
-                });
-        query = unit.isPresent() ? query.by(unit.get().name().toLowerCase(Locale.ROOT), times.zone()) : query;
-        query = conditions.decimalMark.map(Enum::name).map(query::decimalMark).orElse(query);
-        try (Tidemark client = api.client();
-                Progress line = new Progress(spec.commandLine().getErr())) {
+        ObjectNode query = JsonNodeFactory.instance.objectNode();
+        Stream.of(selected, filter.parameters(), conditions.parameters()).forEach(part -> part.forEach(query::put));
+        conditions.decimalMark.ifPresent(mark -> query.put("decimal_mark", mark.name()));
+        ObjectNode question = query.putObject("stats");
+        unit.ifPresent(by -> question.put("by", by.name().toLowerCase(Locale.ROOT))
+                .put("zone", times.zone().getId()));
+        List<String> numbers =
+                Stream.of(sum, avg, min, max).flatMap(List::stream).toList();
+        Map.of("group_by", groupBy, "numbers", numbers, "last", last)
+                .forEach((list, fields) -> StatsColumn.fields(fields)
+                        .forEach(field -> question.withArrayProperty(list).add(field)));
+        try (Progress line = new Progress(spec.commandLine().getErr())) {
             SplitProgress bytes = new SplitProgress(line, spec.commandLine().getErr());
-            return client.topic(range.source.topic)
-                    .stats(query.onProgress(now -> line.show(() -> "adding up" + bytes.describe(now))));
-        } catch (TidemarkException e) {
-            String hint = e.status() == 403 || e.status() == 404 ? api.hints().path(range.source.path()) : "";
-            throw new CommandFailure(String.valueOf(e.getMessage())
-                            .replace("decimalMark(\"point\")", "--decimal-mark point")
-                            .replace("maxGroups", "--max-groups")
-                    + hint);
+            return new StatsRead(api, range.source.path(), query, maxGroups, this)
+                    .read(api.patient(), parallel.requests, now -> line.show(() -> "adding up" + bytes.describe(now)));
         }
+    }
+
+    @Override
+    public void requireDecimalMark(JsonNode page) {
+        if (page.path("uncompared").has("needs_decimal_mark")) {
+            throw new CommandFailure("What " + page.at("/uncompared/example/value") + " in "
+                    + page.at("/uncompared/example/field").asText() + " means" + UncomparedWarning.NAME_THE_MARK);
+        }
+    }
+
+    @Override
+    public RuntimeException tooManyGroups(String advice) {
+        return new CommandFailure(advice + "--max-groups.");
+    }
+
+    @Override
+    public void lost(int partition, long fromOffset, long toOffset, String reason) {
+        if (lostOffsets == 0) {
+            firstLoss = "The offsets " + fromOffset + " to " + (toOffset - 1) + " of partition " + partition + " of "
+                    + range.source.topic + " " + reason + ".";
+        }
+        lostOffsets += toOffset - fromOffset;
+    }
+
+    @Override
+    public void warn(String warning) {
+        warnings.add(warning);
     }
 }

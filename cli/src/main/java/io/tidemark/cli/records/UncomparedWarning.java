@@ -9,6 +9,10 @@ import java.util.Locale;
 
 /** Adds up the records that the API could not compare, and names them on standard error. Used by one thread. */
 final class UncomparedWarning {
+    static final String NAME_THE_MARK =
+            " depends on the decimal mark. Add --decimal-mark point for numbers such as 1,200.5,"
+                    + " or --decimal-mark comma for 1.200,5.";
+
     private final ConditionOptions conditions;
     private JsonNode example = MissingNode.getInstance();
     private long count;
@@ -25,8 +29,7 @@ final class UncomparedWarning {
         if (answer.path("uncompared").has("needs_decimal_mark")) {
             throw new CommandFailure("Whether " + example.path("value") + " in "
                     + Condition.nameOf(example.path("field").asText())
-                    + " matches depends on the decimal mark. Add --decimal-mark point for numbers such as 1,200.5,"
-                    + " or --decimal-mark comma for 1.200,5.");
+                    + " matches" + NAME_THE_MARK);
         }
     }
 

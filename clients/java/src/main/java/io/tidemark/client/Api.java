@@ -51,8 +51,8 @@ final class Api implements Cluster {
         this.timeout = timeout;
     }
 
-    /** Returns an API that reports each temporary error at once. */
-    Api withoutRetries() {
+    @Override
+    public Api withoutRetries() {
         return new Api(retrier.once(), URI.create(root + cluster()), loginAdvice, timeout);
     }
 
@@ -85,6 +85,11 @@ final class Api implements Cluster {
     JsonNode json(String method, String pathFromRoot, @Nullable Object body, boolean isRepeatable, Duration time) {
         byte[] sent = body == null ? new byte[0] : Json.text(body).getBytes(StandardCharsets.UTF_8);
         return parse(send(new Request(method, URI.create(root + pathFromRoot), JSON_BODY, sent, isRepeatable), time));
+    }
+
+    @Override
+    public byte[] read(String path, Map<String, String> headers, JsonNode body) {
+        return poll(path, headers, body, 0, () -> false);
     }
 
     /** Sends a request below the cluster that asks the server to wait. That wait comes on top of the timeout. */

@@ -3,8 +3,6 @@ package io.tidemark.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.client.split.SplitScheduler;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +10,6 @@ import java.time.ZoneId;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -39,8 +36,6 @@ public final class Query {
     };
 
     int maxGroups = 100_000;
-    Consumer<String> onWarning = text -> Api.LOG.log(Level.WARNING, text);
-    Consumer<SplitScheduler.Progress> onProgress = progress -> {};
 
     private Query() {}
 
@@ -123,11 +118,6 @@ public final class Query {
             throw new IllegalArgumentException("where has no condition. To read without it, leave it out.");
         }
         return with(copy -> copy.selection.put("where", conditions));
-    }
-
-    /** Sets parameters of the HTTP API that have no method here, such as {@code ignore_case}. */
-    public Query parameters(Map<String, String> parameters) {
-        return with(copy -> parameters.forEach((name, value) -> copy.selection.put(name, given(value, name))));
     }
 
     /** @param json patterns as for a subscription, such as <code>[{"value":{"city":["Oslo"]}}]</code> */
@@ -237,16 +227,6 @@ public final class Query {
         return with(copy -> copy.maxGroups = groups);
     }
 
-    /** Takes the sentence in which {@code stats} counts the values that are no numbers. Without it, that is logged. */
-    public Query onWarning(Consumer<String> listener) {
-        return with(copy -> copy.onWarning = listener);
-    }
-
-    /** Is told several times a second how far a large {@code stats} is. */
-    public Query onProgress(Consumer<SplitScheduler.Progress> listener) {
-        return with(copy -> copy.onProgress = listener);
-    }
-
     int maxParallel(int unlessGiven) {
         return maxParallel.orElse(unlessGiven);
     }
@@ -330,8 +310,6 @@ public final class Query {
         copy.maxParallel = maxParallel;
         copy.onLost = onLost;
         copy.maxGroups = maxGroups;
-        copy.onWarning = onWarning;
-        copy.onProgress = onProgress;
         change.accept(copy);
         return copy;
     }

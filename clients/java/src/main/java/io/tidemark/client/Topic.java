@@ -7,6 +7,8 @@ import io.tidemark.client.Condition.Basis;
 import io.tidemark.client.Condition.LastSeen;
 import io.tidemark.client.NewRecord.Encoding;
 import io.tidemark.client.Writer.Requests;
+import io.tidemark.client.stats.StatsRead;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -222,7 +224,29 @@ public final class Topic {
     /** Adds up the records of the query in groups. A large range runs in as many splits at once as the API allows. */
     public Stats stats(Query query) {
         query.requireWhole("stats");
-        return new StatsRead(api, path, checkedCursor(query, false), query).read();
+        StatsRead.Caller caller = new StatsRead.Caller() {
+            @Override
+            public void requireDecimalMark(JsonNode page) {
+                Reader.requireDecimalMark(page);
+            }
+
+            @Override
+            public RuntimeException tooManyGroups(String advice) {
+                return new TidemarkException(advice + "maxGroups.");
+            }
+
+            @Override
+            public void lost(int partition, long fromOffset, long toOffset, String reason) {
+                query.report(new RecordsLostException(name, partition, fromOffset, toOffset, reason));
+            }
+
+            @Override
+            public void warn(String warning) {
+                Api.LOG.log(Level.WARNING, warning);
+            }
+        };
+        return new StatsRead(api, path, checkedCursor(query, false).query(), query.maxGroups, caller)
+                .read(api, query.maxParallel(Integer.MAX_VALUE), progress -> {});
     }
 
     /** Works like {@link #read}, and goes on with new records until the thread is interrupted, or the records are closed. */

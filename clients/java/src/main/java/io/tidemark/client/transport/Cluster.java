@@ -6,6 +6,9 @@ import java.util.Map;
 
 /** The API as the client or a command calls it. Each of the two has its own patience, exceptions and words. */
 public interface Cluster {
+    /** Posts a request below the cluster that changes nothing, and returns the body of its answer. */
+    byte[] read(String path, Map<String, String> headers, JsonNode body);
+
     /**
      * Sends a write below the cluster. Returns its reports, also if they come with the status of an error. It is repeated
      * after a lost answer only if it has an idempotency key.
@@ -26,4 +29,7 @@ public interface Cluster {
     Duration timeout();
 
     Duration pause(int attempt);
+
+    /** Returns an API that reports each temporary error at once. */
+    Cluster withoutRetries();
 }

@@ -1,50 +1,65 @@
-package io.tidemark.client;
+package io.tidemark.client.stats;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.Stats;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.split.SplitPages;
+import io.tidemark.client.split.SplitScheduler.Progress;
+import io.tidemark.client.transport.Cluster;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
-/** Reads the pages of {@link Topic#stats}, and merges their groups. The scheduler keeps each answer, so it counts on arrival. */
-final class StatsRead {
+/** Reads the pages of a question for stats, and merges their groups. The scheduler keeps each answer, so it counts on arrival. */
+public final class StatsRead {
     /** For the answers that are on their way. */
     private static final long MEMORY_BYTES =
             Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
 
-    private final Api api;
-    private final String topic;
+    private final Cluster api;
     private final String path;
-    private final Query query;
+    private final Caller caller;
+    private final int maxGroups;
     private final ObjectNode request;
 
     // guarded by this
-    private final Map<List<JsonNode>, Group> groups = new HashMap<>();
+    private final Map<List<JsonNode>, GroupSums> groups = new HashMap<>();
     private long uncompared;
     private JsonNode example = MissingNode.getInstance();
 
-    StatsRead(Api api, String path, Cursor start, Query query) {
+    /** The client or the command, each with the names of its own options. Any thread can call it. */
+    public interface Caller {
+        void requireDecimalMark(JsonNode page);
+
+        /** @param advice lacks only the name of the option at its end */
+        RuntimeException tooManyGroups(String advice);
+
+        void lost(int partition, long fromOffset, long toOffset, String reason);
+
+        void warn(String warning);
+    }
+
+    public StatsRead(Cluster api, String topicPath, ObjectNode query, int maxGroups, Caller caller) {
         this.api = api;
-        this.topic = start.topic();
-        this.path = path + "/records:read";
-        this.query = query;
-        this.request = start.query().deepCopy();
+        this.path = topicPath + "/records:read";
+        this.caller = caller;
+        this.maxGroups = maxGroups;
+        this.request = query.deepCopy();
         request.withObjectProperty("stats");
     }
 
-    Stats read() {
+    /** @param forChain fetches the pages after the first */
+    public Stats read(Cluster forChain, int maxParallel, Consumer<Progress> onProgress) {
         if (!request.path("stats").has("by") && request.at("/stats/group_by").isEmpty()) {
-            groupOf(Json.parse("{\"group\":[]}"));
+            groupOf(request.objectNode().set("group", request.arrayNode()));
         }
-        Page first = add(api.poll(path, Map.of(), request, 0, () -> false));
+        Page first = add(api.read(path, Map.of(), request));
         // Each answer gets room for more groups than the first has, because a page that ends early has read ahead in
         // vain.
-        int allowed = Math.min(
-                query.maxParallel(Integer.MAX_VALUE),
-                first.fields().path("max_parallel").asInt(1));
+        int allowed = Math.min(maxParallel, first.fields().path("max_parallel").asInt(1));
         int width = (int) Math.min(allowed, Math.max(2, MEMORY_BYTES / 4 / first.length()));
         if (width > 1) {
             request.put("max_bytes", MEMORY_BYTES / width);
@@ -52,16 +67,15 @@ final class StatsRead {
         try (SplitPages splits = new SplitPages(api, this::fetchSplit, /* addsUp= */ true, width)) {
             for (Page page = withoutSize(first); !page.isLast(); ) {
                 splits.offer(page, request.put("page_token", page.nextToken().orElseThrow()), Map.of(), Long.MAX_VALUE);
-                page = splits.next(Long.MAX_VALUE)
-                        .orElseGet(() -> add(api.poll(path, Map.of(), request, 0, () -> false)));
-                splits.progress().ifPresent(query.onProgress);
+                page = splits.next(Long.MAX_VALUE).orElseGet(() -> add(forChain.read(path, Map.of(), request)));
+                splits.progress().ifPresent(onProgress);
             }
         }
         return answer(first.heldBack());
     }
 
     private Page fetchSplit(ObjectNode body, Map<String, String> headers) {
-        return withoutSize(add(api.withoutRetries().poll(path, headers, body, 0, () -> false)));
+        return withoutSize(add(api.withoutRetries().read(path, headers, body)));
     }
 
     /** The scheduler need not keep room for groups that are added already. */
@@ -73,7 +87,7 @@ final class StatsRead {
     private synchronized Page add(byte[] answer) {
         Page page = Page.parse(answer).orElseThrow(api::strangeAnswer);
         ObjectNode fields = (ObjectNode) page.fields();
-        Reader.requireDecimalMark(fields);
+        caller.requireDecimalMark(fields);
         example = uncompared == 0 ? fields.at("/uncompared/example") : example;
         uncompared += fields.at("/uncompared/count").asLong();
         fields.path("lost").forEach(lost -> lose(lost, "were deleted before the read reached them"));
@@ -86,25 +100,26 @@ final class StatsRead {
     private void lose(JsonNode lost, String reason) {
         long from = lost.path("from_offset").asLong();
         long to = lost.path("to_offset").asLong();
-        query.report(new RecordsLostException(topic, lost.path("partition_id").asInt(), from, to, reason));
+        caller.lost(lost.path("partition_id").asInt(), from, to, reason);
     }
 
-    private synchronized Group groupOf(JsonNode part) {
-        Group group = groups.computeIfAbsent(
-                List.of(part.path("time"), part.path("group")), any -> new Group(request.path("stats"), part));
-        if (groups.size() > query.maxGroups) {
-            throw new TidemarkException("There are more than " + query.maxGroups + " groups. Ask for a larger unit of"
-                    + " time, fewer fields or fewer records, or raise maxGroups.");
+    private synchronized GroupSums groupOf(JsonNode part) {
+        GroupSums group = groups.computeIfAbsent(
+                List.of(part.path("time"), part.path("group")), any -> new GroupSums(request.path("stats"), part));
+        if (groups.size() > maxGroups) {
+            throw caller.tooManyGroups("There are more than " + maxGroups
+                    + " groups. Ask for a larger unit of time, fewer" + " fields or fewer records, or raise ");
         }
         return group;
     }
 
     private synchronized Stats answer(Map<Integer, Long> heldBack) {
         if (uncompared > 0) {
-            query.onWarning.accept(uncompared + (uncompared == 1 ? " record has" : " records have")
+            caller.warn(uncompared + (uncompared == 1 ? " record has" : " records have")
                     + " a value that could not be added or compared, such as " + example.path("value") + " in "
                     + example.path("field").asText() + ". A sum leaves out that value, and a condition its record.");
         }
-        return new Stats(groups.values().stream().sorted(Group.ORDER).toList(), uncompared, heldBack);
+        return new Stats(
+                List.copyOf(groups.values().stream().sorted(GroupSums.ORDER).toList()), uncompared, heldBack);
     }
 }

@@ -1,0 +1,5 @@
+/** Adds up records for the client and the commands. Internal: it can change in any release. */
+@NullMarked
+package io.tidemark.client.stats;
+
+import org.jspecify.annotations.NullMarked;
