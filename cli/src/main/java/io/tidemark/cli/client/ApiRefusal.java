@@ -10,8 +10,6 @@ public final class ApiRefusal extends CommandFailure {
     private static final long serialVersionUID = 1L;
 
     private final int status;
-    private final int errorCode;
-    private final String kafkaError;
     private final transient JsonNode body;
     private final transient Supplier<String> nearestName;
 
@@ -19,8 +17,6 @@ public final class ApiRefusal extends CommandFailure {
         super(message);
         this.nearestName = nearestName;
         this.status = status;
-        this.errorCode = body.path("error_code").asInt();
-        this.kafkaError = body.path("kafka_error").asText("");
         this.body = body;
     }
 
@@ -41,7 +37,7 @@ public final class ApiRefusal extends CommandFailure {
 
     /** Returns whether the answer lacks Tidemark's error object, so that a gateway or a proxy has made it. */
     public boolean isFromGateway() {
-        return errorCode == 0;
+        return body.path("error_code").asInt() == 0;
     }
 
     public boolean refusesPageToken() {
@@ -50,11 +46,11 @@ public final class ApiRefusal extends CommandFailure {
 
     /** Returns whether a registry has answered with this error. */
     public boolean is(SchemaError error) {
-        return errorCode == error.code();
+        return body.path("error_code").asInt() == error.code();
     }
 
     /** Returns whether the answer names this error of Kafka, such as TOPIC_ALREADY_EXISTS. */
     public boolean is(String name) {
-        return kafkaError.equals(name);
+        return body.path("kafka_error").asText("").equals(name);
     }
 }

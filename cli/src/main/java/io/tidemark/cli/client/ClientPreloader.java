@@ -1,6 +1,6 @@
 package io.tidemark.cli.client;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.client.page.Page;
 import io.tidemark.client.transport.HttpTransport;
 import java.util.Optional;
 
@@ -16,6 +16,6 @@ public final class ClientPreloader {
 
     private static void load() {
         new HttpTransport(Optional.empty()).close();
-        var unused = new ObjectMapper();
+        var unused = Page.JSON;
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.page.BinaryPage;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.split.SplitPages;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,13 +36,13 @@ public record TopicPages(ApiClient api, String topic, boolean isRaw) {
     }
 
     private Page fetch(ApiClient client, JsonNode query, Map<String, String> headers) {
-        ApiCall call = ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:read", query)
-                .withHeaders(headers)
-                .repeatable();
-        Optional<Page> binary = isRaw && !query.has("split_bytes")
-                ? BinaryPage.parseRaw(
-                        client.bytes(call.withHeader("Accept", "application/octet-stream, application/json;q=0.5")))
-                : Optional.empty();
-        return binary.orElseGet(() -> parse(client.bytes(call)));
+        String path = ApiCall.topicPath(topic) + "/records:read";
+        Optional<Page> binary = Optional.empty();
+        if (isRaw && !query.has("split_bytes")) {
+            Map<String, String> all = new HashMap<>(headers);
+            all.put("Accept", "application/octet-stream, application/json;q=0.5");
+            binary = BinaryPage.parseRaw(client.read(path, all, query));
+        }
+        return binary.orElseGet(() -> parse(client.read(path, headers, query)));
     }
 }

@@ -96,7 +96,8 @@ final class RangePages implements AutoCloseable {
 
     private ObjectNode request(Optional<String> token, long wanted) {
         ObjectNode request = query.deepCopy().put("limit", Math.min(wanted, PAGE_RECORDS));
-        return token.map(text -> request.put("page_token", text)).orElse(request);
+        token.ifPresent(text -> request.put("page_token", text));
+        return request;
     }
 
     /** Returns empty unless splits are running. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /** Fetches the pages of a read. One thread fetches at a time. Any thread may close it. */
 final class Pages {
@@ -133,37 +133,29 @@ final class Pages {
 
     private Page requestInChain(ObjectNode request, boolean mayBeBinary, long waitMs, Thread reading) {
         Map<String, String> headers = readsOneSplit ? SplitPages.LOWEST_PRIORITY : Map.of();
-        return request(
-                request,
-                headers,
-                mayBeBinary,
-                (all, body) -> api.poll(
-                        path,
-                        all,
-                        waitMs > 0 ? body.put("max_wait_ms", waitMs) : body,
-                        waitMs,
-                        () -> isEnded(reading)));
+        return request(api, request, headers, mayBeBinary, waitMs, () -> isEnded(reading));
     }
 
     private Page requestSplit(ObjectNode request, Map<String, String> headers) {
-        return request(
-                request,
-                headers,
-                !request.has("split_bytes"),
-                (all, body) -> api.withoutRetries().poll(path, all, body, 0, this::isClosed));
+        return request(api.withoutRetries(), request, headers, !request.has("split_bytes"), 0, this::isClosed);
     }
 
     private Page request(
+            Api sender,
             ObjectNode request,
             Map<String, String> headers,
             boolean mayBeBinary,
-            BiFunction<Map<String, String>, ObjectNode, byte[]> send) {
+            long waitMs,
+            BooleanSupplier isAbandoned) {
         ObjectNode body = Json.withFormats(request.deepCopy());
+        if (waitMs > 0) {
+            body.put("max_wait_ms", waitMs);
+        }
         Optional<Page> early = Optional.empty();
         if (mayBeBinary && takesBinary) {
             Map<String, String> all = new HashMap<>(headers);
             all.put("Accept", "application/octet-stream");
-            byte[] answer = send.apply(all, body);
+            byte[] answer = sender.poll(path, all, body, waitMs, isAbandoned);
             Optional<Page> binary = BinaryPage.parse(answer);
             if (binary.isPresent()) {
                 return binary.get();
@@ -172,7 +164,8 @@ final class Pages {
             // A gateway can drop the header.
             early = Page.parse(answer);
         }
-        Page page = early.or(() -> Page.parse(send.apply(headers, body))).orElseThrow(api::strangeAnswer);
+        Page page = early.or(() -> Page.parse(sender.poll(path, headers, body, waitMs, isAbandoned)))
+                .orElseThrow(api::strangeAnswer);
         if (page.records().stream().anyMatch(ReadRecord::isDecoded)) {
             takesBinary = false;
         }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +48,12 @@ public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Opti
 
     /** Returns a copy, which is empty for null. */
     public byte[] bytes() {
-        return binary != null
-                ? Arrays.copyOfRange(binary.array(), binary.position(), binary.limit())
-                : string != null ? string.getBytes(UTF_8) : new byte[0];
+        if (binary == null) {
+            return string == null ? new byte[0] : string.getBytes(UTF_8);
+        }
+        byte[] bytes = new byte[binary.remaining()];
+        binary.get(binary.position(), bytes);
+        return bytes;
     }
 
     public Optional<byte[]> stored() {
@@ -60,11 +62,11 @@ public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Opti
 
     /** Returns empty unless the bytes are UTF-8. Null gives an empty text. */
     public Optional<String> text() {
+        if (binary == null) {
+            return Optional.of(string == null ? "" : string);
+        }
         try {
-            return Optional.of(
-                    binary != null
-                            ? UTF_8.newDecoder().decode(binary.duplicate()).toString()
-                            : string != null ? string : "");
+            return Optional.of(UTF_8.newDecoder().decode(binary.duplicate()).toString());
         } catch (CharacterCodingException e) {
             return Optional.empty();
         }
