@@ -849,9 +849,9 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [has_table, dead_letter_topics, hidden_dead_letter_topics]
+                required: [topics_with_table, dead_letter_topics, hidden_dead_letter_topics]
                 properties:
-                  has_table: {type: boolean}
+                  topics_with_table: {type: array, items: {type: string}, description: "which of this topic and the following ones have a table"}
                   dead_letter_topics:
                     description: All topics named `dlq.*` or `TOPIC.*.dead`. The headers of a letter name its topic.
                     type: array
@@ -877,7 +877,7 @@ paths:
         After a failure, send the request again. A partition can have 2,000 unfinished erasures.
 
         With `table`, the next runs remove the key's rows up to the present end of each partition. So send that request last.
-        If the table's last run has failed, or has found something that keeps rows, the request is stored and the answer is POLICY_VIOLATION.
+        If the table's last run has failed, was of an earlier release, or has found something that keeps rows, the request is stored and the answer is POLICY_VIOLATION.
       requestBody:
         required: true
         content:

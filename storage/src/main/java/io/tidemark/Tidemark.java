@@ -216,7 +216,7 @@ public final class Tidemark {
         this.registryStore = new RegistryStore(items, environment);
         this.groups = new GroupStore(items, environment);
         ErasedKeys erased = new ErasedKeys(items, partitions, fetch);
-        DeadLetterTopics deadLetters = new DeadLetterTopics(topics, this::produce, erased, erasures);
+        DeadLetterTopics deadLetters = new DeadLetterTopics(topics, this::produce, erased);
         this.queues = new QueueService(
                 items,
                 new QueueService.LogAccess(

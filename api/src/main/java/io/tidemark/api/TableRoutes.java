@@ -24,6 +24,9 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** HTTP operations that show, repair and drop the Iceberg tables of topics. */
 final class TableRoutes {
+    private static final String NO_RUN = "No run that can erase rows has reported on it. Wait for the next run. On AWS,"
+            + " check that tables.s3_key names the package of this release.";
+
     private final HandlerDependencies service;
     private final TableAdmin tables;
     private final TableJson json;
@@ -72,12 +75,10 @@ final class TableRoutes {
                 .toList();
         Optional<StoredTable> table = tables.erase(topic, key, ends);
         table.map(StoredTable::progress)
-                .flatMap(last -> last.obstacle().or(last::error))
+                .flatMap(last -> Optional.of(last.obstacle().orElse(NO_RUN)).filter(text -> !text.isEmpty()).or(last::error))
                 .ifPresent(reason -> {
                     throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
-                            KafkaError.POLICY_VIOLATION,
-                            "The table keeps the rows of the key until the cause is removed, which its last run has found: "
-                                    + reason)));
+                            KafkaError.POLICY_VIOLATION, "The table keeps the rows of the key for now. " + reason)));
                 });
         return ApiReply.json(200, StrictJsonMapper.object().put("has_table", table.isPresent()));
     }

@@ -196,12 +196,14 @@ final class TopicRoutes {
                 .map(each -> each.name().value())
                 .filter(hasLetters)
                 .toList();
-        ObjectNode json = StrictJsonMapper.object()
-                .put(
-                        "has_table",
-                        service.tidemark().tableAdmin().withRows(topic).isPresent());
-        ArrayNode visible = json.putArray("dead_letter_topics");
-        letters.stream().filter(request.permissions()::maySeeTopic).forEach(visible::add);
+        List<String> visible = letters.stream().filter(request.permissions()::maySeeTopic).toList();
+        ObjectNode json = StrictJsonMapper.object();
+        service.tidemark().tables().list().stream()
+                .filter(table -> !table.dropping())
+                .map(table -> table.topic().value())
+                .filter(name -> name.equals(topic.value()) || visible.contains(name))
+                .forEach(json.putArray("topics_with_table")::add);
+        visible.forEach(json.putArray("dead_letter_topics")::add);
         return ApiReply.json(200, json.put("hidden_dead_letter_topics", letters.size() - visible.size()));
     }
 

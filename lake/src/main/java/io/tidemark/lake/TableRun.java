@@ -114,7 +114,7 @@ final class TableRun {
         if (sweeps || !progress.metadataLocation().equals(stored.progress().metadataLocation())) {
             attempt(Step.COUNT, () -> {
                 rowsWithError = table.rowsWithError();
-                obstacle = RowRemover.obstacleIn(table);
+                obstacle = Optional.of(RowRemover.obstacleIn(table).orElse(""));
                 return false;
             });
         }

@@ -58,16 +58,13 @@ public final class DeadLetterTopics {
     private final TopicAdmin topics;
     private final Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce;
     private final ErasedKeys erased;
-    private final ErasureService erasures;
 
     /** @param produce appends record batches */
     public DeadLetterTopics(
             TopicAdmin topics,
             Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce,
-            ErasedKeys erased,
-            ErasureService erasures) {
+            ErasedKeys erased) {
         this.erased = erased;
-        this.erasures = erasures;
         this.topics = topics;
         this.produce = produce;
     }
@@ -116,29 +113,12 @@ public final class DeadLetterTopics {
      */
     public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> letters) {
         return PartitionErrorConverter.guard(topic, () -> {
-            Map<Long, NewRecord> kept = new TreeMap<>(letters);
-            kept.keySet().removeAll(erasedAmong(read, kept).keySet());
-            ResultOrError<Long> result = kept.isEmpty()
-                    ? ResultOrError.of(0L)
-                    : write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
-            // An erasure that has begun meanwhile may have searched this topic before these letters were there.
-            for (Bytes key : Set.copyOf(erasedAmong(read, kept).values())) {
-                result =
-                        result.then(written -> erasures.erase(new TopicPartition(topic, 0), key, RequestDeadline.NONE));
-            }
-            return result;
+            TreeMap<Long, NewRecord> kept = new TreeMap<>(letters);
+            boolean hasKeys = kept.values().stream().anyMatch(letter -> letter.key().isPresent());
+            Map<Bytes, Long> tombstones = hasKeys ? erased.read(read, kept.firstKey()) : Map.of();
+            kept.entrySet().removeIf(letter -> letter.getKey() <= letter.getValue().key().map(key -> tombstones.get(Sha256.of(key.asByteBuffer()))).orElse(-1L));
+            return kept.isEmpty() ? ResultOrError.of(0L) : write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
         });
-    }
-
-    /** Returns the keys of the records that an erasure removes, by offset. */
-    private Map<Long, Bytes> erasedAmong(TopicPartition read, Map<Long, NewRecord> letters) {
-        Map<Long, Bytes> keys = new HashMap<>();
-        letters.forEach((offset, letter) -> letter.key().ifPresent(key -> keys.put(offset, key)));
-        Map<Bytes, Long> tombstones = keys.isEmpty() ? Map.of() : erased.read(read, Collections.min(keys.keySet()));
-        keys.entrySet()
-                .removeIf(key -> key.getKey()
-                        > tombstones.getOrDefault(Sha256.of(key.getValue().asByteBuffer()), -1L));
-        return keys;
     }
 
     private ResultOrError<BatchAppendResult> write(TopicName topic, List<NewRecord> letters) {

@@ -121,19 +121,14 @@ public final class TableAdmin {
      * Asks the next runs to remove the rows of a key. The table of an earlier topic with this name loses them too.
      *
      * @param ends for each partition, the offset from which rows stay
-     * @return what {@link #withRows} does
+     * @return the table, unless there is none or it is being dropped
      */
     public Optional<StoredTable> erase(Topic topic, Bytes key, List<Long> ends) {
-        Optional<StoredTable> found = withRows(topic.name());
+        Optional<StoredTable> found = tableOf(topic.name()).filter(table -> !table.dropping());
         Bytes hash = Sha256.of(key.asByteBuffer());
         found.ifPresent(table -> registry.request(
                 new RowRemoval(table.topicId(), hash, 0, table.belongsTo(topic) ? ends : List.of(), "", 0)));
         return found;
-    }
-
-    /** Returns the stored table of this topic, unless it is being dropped. */
-    public Optional<StoredTable> withRows(TopicName name) {
-        return tableOf(name).filter(table -> !table.dropping());
     }
 
     private Optional<StoredTable> tableOf(TopicName name) {

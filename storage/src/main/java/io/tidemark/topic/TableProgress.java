@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param error why the last run failed. Only its first {@link #MAX_ERROR_CHARS} characters are kept.
  * @param derivedColumns the type of each column that is neither fixed nor declared, by name
  * @param rowsWithError how many rows have a note in {@code kafka_error}
- * @param obstacle why the table would keep the rows of an erased key
+ * @param obstacle why the table would keep the rows of an erased key, or an empty text. Absent after a run of 0.11.0.
  */
 public record TableProgress(
         Optional<String> metadataLocation,

@@ -117,6 +117,7 @@ abstract class ErasureRoutesTest {
         post("/configs:alter", "{'data':[{'name':'tidemark.table.enable','value':'true'}]}");
         TableRegistry tables = api.tidemark().tables();
         StoredTable table = tables.jobs().get(0).table();
+        assertRefused(post("/keys:erase", body), 400, "No run that can erase rows", "tables.s3_key");
         tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("The tag x")));
 
         assertRefused(post("/keys:erase", body), 400, "keeps the rows", "The tag x");
@@ -133,30 +134,7 @@ abstract class ErasureRoutesTest {
 
         assertThat(ok(api.get(ORDERS + "/copies")))
                 .hasToString(
-                        "{\"has_table\":false,\"dead_letter_topics\":[\"dlq.billing\",\"orders.mail.dead\"],\"hidden_dead_letter_topics\":0}");
-    }
-
-    @Test
-    void letterThatIsWrittenWhileItsErasureBeginsIsErasedByItsWriter() {
-        JsonNode held = queue.receive("{'limit':1}");
-        calls.beforeFirst(
-                StoreCall::isHeadUpdate,
-                () -> TestEnvironment.value(env.process()
-                        .erasures()
-                        .erase(
-                                new TopicPartition(new TopicName("orders"), 0),
-                                Bytes.utf8("ann"),
-                                RequestDeadline.NONE)));
-
-        queue.acknowledge(QueueClient.entry(held, "reject"));
-        maintainAfter(Duration.ZERO);
-
-        assertThat(api.get(TOPICS + "/dlq.billing/records").json().path("data"))
-                .singleElement()
-                .satisfies(tombstone -> {
-                    assertThat(tombstone.path("offset").asLong()).isOne();
-                    assertThat(tombstone.at("/value/data").isNull()).isTrue();
-                });
+                        "{\"topics_with_table\":[],\"dead_letter_topics\":[\"dlq.billing\",\"orders.mail.dead\"],\"hidden_dead_letter_topics\":0}");
     }
 
     @Test

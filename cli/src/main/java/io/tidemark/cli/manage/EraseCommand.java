@@ -1,5 +1,7 @@
 package io.tidemark.cli.manage;
 
+import java.util.concurrent.Callable;
+import java.time.Duration;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.route.StrictUtf8Codec;
@@ -43,7 +45,10 @@ import picocli.CommandLine.Spec;
             "  tidemark erase customers --key c-17"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class EraseCommand implements Runnable {
+public final class EraseCommand implements Callable<Integer> {
+    /** A letter whose writer has read the orders just before ours needs this long to arrive. */
+    private static final Duration LETTER_TIME = Duration.ofSeconds(2);
+
     @Spec
     CommandSpec spec;
 
@@ -72,7 +77,7 @@ public final class EraseCommand implements Runnable {
     ConnectionOptions connection;
 
     @Override
-    public void run() {
+    public Integer call() throws InterruptedException {
         Bytes key = key();
         ApiClient api = connection.connect();
         Map<String, String> configs = new HashMap<>();
@@ -100,10 +105,15 @@ public final class EraseCommand implements Runnable {
             listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
         }
         KeyCopies copies = new KeyCopies(api, topic, key, err, target -> commandFor(target, key));
-        KeyCopies.Found copied = copies.search(Set.of(topic));
-        List<String> leftovers = copied.leftovers();
-        List<String> targets = new ArrayList<>(copied.hasTable() ? List.of("the key's rows in the table") : List.of());
-        copied.letters().keySet().forEach(name -> targets.add("the key's dead letters in " + name));
+        List<String> targets = new ArrayList<>();
+        KeyCopies.Outcome outcome = copies.walk(copy -> {
+            if (!copy.partitions().isEmpty()) {
+                targets.add("the key's dead letters in " + copy.name());
+            }
+            if (copy.hasTable()) {
+                targets.add("the key's rows in the table of " + copy.name());
+            }
+        });
         if (!open.isEmpty()) {
             listing.summarize(
                     "In each partition with the key, consumers and workers will get one record without a value.");
@@ -118,10 +128,14 @@ public final class EraseCommand implements Runnable {
                         "Wrote a tombstone to each of these partitions: " + open.keySet()
                                 + ". Readers get the earlier values until maintenance removes them. \"tidemark topics describe\" shows the progress.");
             }
-            leftovers = copies.erase(listing::summarize);
+            if (!open.isEmpty() && outcome.hasLetterTopics()) {
+                Thread.sleep(LETTER_TIME.toMillis());
+            }
+            outcome = copies.erase(listing::summarize);
         }
-        if (!leftovers.isEmpty()) {
-            throw new CommandFailure(String.join("\n", leftovers));
+        outcome.notes().forEach(listing::summarize);
+        if (!outcome.leftovers().isEmpty()) {
+            throw new CommandFailure(String.join("\n", outcome.leftovers()));
         }
         if (!tombstones.isEmpty()) {
             new ErasureOutlook(api, topic, configs)
@@ -131,6 +145,7 @@ public final class EraseCommand implements Runnable {
             throw new CommandFailure(
                     "No record of " + topic + " was erased, but another spelling of the key has a value.");
         }
+        return 0;
     }
 
     private static String count(Map<Integer, InPartition> partitions) {

@@ -1,5 +1,9 @@
 package io.tidemark.cli.manage;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -27,77 +31,95 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     /** The origin of a record that is too large for HTTP. It may be a letter of this topic. */
     private static final String TOO_LARGE = "an unknown topic";
 
-    /**
-     * @param letters the partitions with letters that can be erased, by their topic
-     * @param leftovers a sentence for each place in which the key can stay
-     */
-    record Found(boolean hasTable, Map<String, Set<Integer>> letters, List<String> leftovers) {}
+    /** @param partitions those with letters of the key that have no order yet */
+    record Copy(String name, Set<Integer> partitions, boolean hasTable) {}
 
-    /** @param sources the topics whose letters are wanted */
-    Found search(Set<String> sources) {
-        JsonNode copies;
-        try {
-            copies = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/copies"));
-        } catch (CommandFailure e) {
-            return new Found(
-                    false, Map.of(), List.of("The key can stay in the table and the dead letters. " + e.getMessage()));
-        }
-        Found found = new Found(copies.path("has_table").asBoolean(), new TreeMap<>(), new ArrayList<>());
-        if (copies.path("hidden_dead_letter_topics").asInt() > 0) {
-            found.leftovers.add("The key can stay in dead letters that you may not see. You need the rights to read"
-                    + " and delete for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
-        }
-        for (JsonNode name : copies.path("dead_letter_topics")) {
-            if (!sources.contains(name.asText())) {
-                attempt(name.asText(), found.leftovers, () -> search(name.asText(), sources, found));
+    /**
+     * @param hasLetterTopics whether a queue or a subscription can be writing a letter
+     * @param leftovers a sentence for each place in which the key can stay
+     * @param notes a sentence for each place of which nobody can tell whose rows it has
+     */
+    record Outcome(boolean hasLetterTopics, List<String> leftovers, List<String> notes) {}
+
+    /** Passes on the topic, then the topics with its letters, and then those with letters of these, each after its search. */
+    Outcome walk(Consumer<Copy> action) {
+        List<String> failures = new ArrayList<>();
+        Set<String> followed = new HashSet<>();
+        while (true) {
+            JsonNode copies;
+            try {
+                copies = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/copies"));
+            } catch (CommandFailure e) {
+                failures.add("The key can stay in the table and the dead letters. " + e.getMessage());
+                return new Outcome(false, failures, List.of());
+            }
+            List<String> tables = copies.path("topics_with_table").valueStream().map(JsonNode::asText).toList();
+            List<String> names = copies.path("dead_letter_topics").valueStream().map(JsonNode::asText).toList();
+            List<String> leftovers = new ArrayList<>();
+            int before = followed.size();
+            for (String name : Stream.concat(Stream.of(topic), names.stream()).filter(each -> !followed.contains(each)).toList()) {
+                Optional<Set<Integer>> partitions = name.equals(topic) ? Optional.of(Set.of()) : search(name, followed, leftovers);
+                if (partitions.isPresent() && followed.add(name)) {
+                    attempt(name, failures, () -> action.accept(new Copy(name, partitions.get(), tables.contains(name))));
+                }
+            }
+            // Letters of the topic itself are all found in the first round.
+            if (followed.size() == Math.max(before, 1)) {
+                if (copies.path("hidden_dead_letter_topics").asInt() > 0) {
+                    failures.add("The key can stay in dead letters that you may not see. You need the rights to read"
+                            + " and delete for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
+                }
+                failures.addAll(leftovers);
+                return new Outcome(!names.isEmpty(), failures, tables.stream()
+                        .filter(name -> !followed.contains(name) && name.startsWith("dlq."))
+                        .map(name -> "If " + name + " has had letters of " + topic + ", its table can still have them. Then run: " + commandFor.apply(name))
+                        .toList());
             }
         }
-        return found;
     }
 
-    private void search(String name, Set<String> sources, Found found) {
+    /**
+     * Returns the partitions with letters of the sources, or empty if the topic is none of their copies. It is also a copy without
+     * such letters, if it belongs to a subscription of the topic, or if an erasure of the key has begun in it.
+     */
+    private Optional<Set<Integer>> search(String name, Set<String> sources, List<String> leftovers) {
         Map<Integer, Set<String>> origins = new TreeMap<>();
-        new KeySearches(api, name, err).all(KeyCounts.exactly(key), record -> {
-            String origin = record.key().isEmpty() ? TOO_LARGE : record.origin().orElse("other writers");
-            if (record.hasValue() || record.origin().isPresent()) {
-                origins.computeIfAbsent(record.partition(), any -> new HashSet<>())
-                        .add(origin);
-            } else if (KeyCounts.hasOrder(api, name, record.partition(), record.offset())) {
-                origins.remove(record.partition());
-            }
-        });
         Set<String> others = new TreeSet<>();
-        origins.values().forEach(others::addAll);
-        others.remove(name);
-        if (others.removeAll(sources) || others.contains(TOO_LARGE)) {
-            if (!others.isEmpty()) {
+        AtomicBoolean isCopy = new AtomicBoolean();
+        attempt(name, leftovers, () -> {
+            new KeySearches(api, name, err).all(KeyCounts.exactly(key), record -> {
+                String origin = record.key().isEmpty() ? TOO_LARGE : record.origin().orElse("other writers");
+                if (record.hasValue() || record.origin().isPresent()) {
+                    origins.computeIfAbsent(record.partition(), any -> new HashSet<>()).add(origin);
+                } else if (KeyCounts.hasOrder(api, name, record.partition(), record.offset())) {
+                    origins.put(record.partition(), new HashSet<>());
+                }
+            });
+            origins.values().forEach(others::addAll);
+            boolean hasOurs = others.removeAll(sources) || others.contains(TOO_LARGE);
+            others.remove(name);
+            if (hasOurs && !others.isEmpty()) {
                 throw new CommandFailure("It also has records from " + String.join(", ", others) + " there.");
             }
-            found.letters.put(name, origins.keySet());
-        }
+            boolean isOurs = !origins.isEmpty() || name.matches(Pattern.quote(topic) + "\\.[^.]+\\.dead");
+            origins.values().removeIf(Set::isEmpty);
+            isCopy.set(hasOurs || (isOurs && origins.isEmpty()));
+        });
+        return Optional.of(origins.keySet()).filter(any -> isCopy.get());
     }
 
-    /** Call this when the topic has its orders, which stop new letters. Returns the leftovers. */
-    List<String> erase(Consumer<String> report) {
-        List<String> leftovers = new ArrayList<>();
-        Set<String> erased = new HashSet<>();
-        Found found = new Found(false, Map.of(topic, Set.of()), List.of());
-        for (; erased.addAll(found.letters.keySet()); found = search(erased)) {
-            found.letters.forEach((name, partitions) -> attempt(name, leftovers, () -> {
-                partitions.forEach(
-                        partition -> send(name, StrictJsonMapper.object().put("partition_id", partition)));
-                if (!partitions.isEmpty()) {
-                    report.accept("Maintenance removes the key's dead letters from " + name + " too.");
-                }
-                if (send(name, StrictJsonMapper.object().put("table", true))
-                        .path("has_table")
-                        .asBoolean()) {
-                    report.accept("The table of " + name + " loses the key's rows in its next runs.");
-                }
-            }));
-        }
-        leftovers.addAll(found.leftovers);
-        return leftovers;
+    /** Call this when the topic has its orders, which stop new letters. */
+    Outcome erase(Consumer<String> report) {
+        return walk(copy -> {
+            copy.partitions.forEach(partition -> send(copy.name, StrictJsonMapper.object().put("partition_id", partition)));
+            if (!copy.partitions.isEmpty()) {
+                report.accept("Maintenance removes the key's dead letters from " + copy.name + " too.");
+            }
+            if (copy.hasTable) {
+                send(copy.name, StrictJsonMapper.object().put("table", true));
+                report.accept("The table of " + copy.name + " loses the key's rows in its next runs.");
+            }
+        });
     }
 
     private void attempt(String name, List<String> leftovers, Runnable step) {

@@ -2,6 +2,13 @@ package io.tidemark.cli.manage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.table.TableRegistry;
+import io.tidemark.server.http.ServerApiHost;
+import io.tidemark.api.HandlerDependencies;
+import java.util.Map;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
@@ -25,6 +32,7 @@ final class EraseCopiesIT {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final String topic = "t" + UUID.randomUUID();
+    private URI url = SERVER.url();
     private final String key = "k" + UUID.randomUUID();
 
     @Test
@@ -56,6 +64,7 @@ final class EraseCopiesIT {
     }
 
     @Test
+    @Exhaustive
     void recordAndTombstoneThatAreRejectedAfterTheErasureBecomeNoLetters() {
         run("topics create TOPIC -p 1");
         run("queues create TOPIC TOPIC-g");
@@ -69,6 +78,7 @@ final class EraseCopiesIT {
     }
 
     @Test
+    @Exhaustive
     void lettersOfLettersGoToo() {
         createWithLetters("TOPIC", "TOPIC-g");
         run("queues create dlq.TOPIC-g TOPIC-a --start earliest");
@@ -82,6 +92,7 @@ final class EraseCopiesIT {
     }
 
     @Test
+    @Exhaustive
     void sameKeyInTheLettersOfAnotherTopicStays() {
         createWithLetters("TOPIC", "TOPIC-g");
         createWithLetters("TOPIC.eu", "TOPIC-eu");
@@ -98,6 +109,7 @@ final class EraseCopiesIT {
     }
 
     @Test
+    @Exhaustive
     void lettersOfTwoTopicsWithTheKeyFailUntilThePrintedCommandHasRun() {
         createWithLetters("TOPIC", "TOPIC-g");
         run("write dlq.TOPIC-g theirs -k KEY --header __dlq.errors.topic=invoices");
@@ -116,6 +128,40 @@ final class EraseCopiesIT {
         assertThat(values("dlq.TOPIC-g")).containsExactly("secret", "stays", "theirs");
         run("erase dlq.TOPIC-g -k KEY -y");
         run("erase TOPIC -k KEY");
+    }
+
+    @Test
+    @Exhaustive
+    void secondRunFollowsLettersThatAStoppedOneHasOrdered() {
+        createWithLetters("TOPIC", "TOPIC-g");
+        run("queues create dlq.TOPIC-g TOPIC-a --start earliest");
+        rejectAll("dlq.TOPIC-g", "TOPIC-a");
+        for (String name : List.of("TOPIC", "dlq.TOPIC-g")) {
+            send("POST", "/v3/clusters/local/topics/" + name + "/keys:erase", named("{\"partition_id\":0,\"key\":{\"type\":\"STRING\",\"data\":\"KEY\"}}"));
+        }
+
+        run("erase TOPIC -k KEY -y");
+        SERVER.runMaintenance();
+
+        assertThat(values("dlq.TOPIC-a")).containsExactly("stays");
+    }
+
+    @Test
+    void tableOfLettersThatAreGoneIsErasedForASubscriptionAndNamedForAQueue() {
+        TestEnvironment log = new TestEnvironment(1);
+        log.create(topic, 1, Map.of());
+        List.of(topic + ".mail.dead", "dlq.packers").forEach(name -> log.create(name, 1, Map.of("tidemark.table.enable", "true")));
+        TableRegistry tables = log.process().tables();
+        tables.jobs().forEach(job -> tables.report(job.table(), job.table().progress().with(Optional.empty(), Optional.empty(), 0, Optional.of(""))));
+        try (ServerApiHost host = new ServerApiHost()) {
+            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            url = host.url();
+
+            assertThat(run("erase TOPIC -k KEY -y").err()).contains(named("Then run: tidemark erase dlq.packers --key=KEY"));
+        }
+
+        assertThat(tables.list()).extracting(table -> table.topic() + " " + tables.removals(table).size())
+                .containsExactly("dlq.packers 0", topic + ".mail.dead 1");
     }
 
     private void createWithLetters(String name, String group) {
@@ -143,7 +189,7 @@ final class EraseCopiesIT {
 
     private String send(String method, String path, String body) {
         HttpResponse<String> answer = HTTP.sendAsync(
-                        HttpRequest.newBuilder(URI.create(SERVER.url() + named(path)))
+                        HttpRequest.newBuilder(URI.create(url + named(path)))
                                 .header("Content-Type", "application/json")
                                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
@@ -173,7 +219,7 @@ final class EraseCopiesIT {
     }
 
     private CommandResult result(String line) {
-        String[] words = (named(line) + " --url " + SERVER.url()).split(" ", -1);
+        String[] words = (named(line) + " --url " + url).split(" ", -1);
         return CommandResult.withInput(
                 new byte[0], () -> CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length)));
     }
