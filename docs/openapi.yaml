@@ -4458,7 +4458,7 @@ components:
             mark: {type: integer, format: int64, description: "its start, and the value of the header `tidemark-replay`"}
             from: {type: integer, format: int64}
             to: {type: [integer, "null"], format: int64}
-            conditions: {type: string, description: the other fields of its request as JSON; empty without any}
+            conditions: {type: string, description: "the other fields of its request as JSON; empty without any; a fixed text once it is DONE and an hour old"}
           additionalProperties: false
         reason:
           description: in the state WAITING, a sentence that says where the subscription waits, and why
@@ -4530,7 +4530,7 @@ components:
         retry_backoff_ms:
           description: |
             How long a released record waits. The wait doubles with each further delivery, up to 15 minutes. It becomes
-            the group's `tidemark.retry.backoff.ms`, unless the group has set that. 10000 by default.
+            the group's `tidemark.retry.backoff.ms`, unless the group has set that. 10000 for the first queue of a group.
           type: [integer, "null"]
           minimum: 0
           maximum: 900000

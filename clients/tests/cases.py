@@ -1711,6 +1711,7 @@ class Queues(Case):
             logged = self.warnings("work", group=group, log=str(self.calls), stop_after=3)
 
             self.assertEqual(logged.count(f"{group} sets no wait"), count)
+            self.assertEqual(logged.count("also gets aborted records"), count)
 
     @only_on("server", "functions")
     def test_work_refuses_a_queue_that_would_share_its_letters(self):

@@ -147,7 +147,8 @@ export class Worker<V> {
     if (answer.retry_backoff_unset) {
       warnOnce(
         `The group ${this.#source.group} sets no wait, so a short outage can use up all deliveries of a record.` +
-          ' Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.',
+          ' Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.' +
+          " Without share.isolation.level=read_committed, it also gets aborted records.",
       );
     }
     this.#unsent = this.#unsent.filter((outcome) => !sent.includes(outcome));

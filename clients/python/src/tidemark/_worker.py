@@ -214,6 +214,7 @@ class Worker:
             warn_once(
                 f"The group {self._source.group} sets no wait, so a short outage can use up all deliveries of a record."
                 ' Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.'
+                " Without share.isolation.level=read_committed, it also gets aborted records."
             )
         done = set(map(id, sent))
         self._unsent = [outcome for outcome in self._unsent if id(outcome) not in done]

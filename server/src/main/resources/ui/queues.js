@@ -153,7 +153,7 @@ async function askToCreate() {
       if (await showGroup()) {
         throw new Error('The group has other settings than the form has shown. Read them, and then confirm.');
       }
-      const queue = await put(path, { start: start.value, dead_letters: letters.control.checked, retry_backoff_ms: waits.control.checked ? null : 0 });
+      const queue = await put(path, { start: start.value, dead_letters: letters.control.checked, retry_backoff_ms: waits.control.checked ? 10_000 : 0 });
       return `Created the queue ${group}, with ${lettersText(queue.dead_letter_topic)}, and ${waitText(queue.retry_backoff_ms)}.`;
     },
     after: () => (location.hash = link('queues', topic.value, name.value.trim()).hash),

@@ -38,7 +38,7 @@ record ApplyEvent(HttpApi api, HandlerDependencies service, RuntimeEnvironment.S
         while (true) {
             try {
                 ApplyPlan plan =
-                        ApplyPlan.of(declaration, cluster, service.delivery().refusal(), THREADS);
+                        ApplyPlan.of(declaration, cluster, service.delivery().refusal(), service.clock(), THREADS);
                 plan.run(changes::add);
                 // The search comes last, so that it takes no time from the changes.
                 plan.leftovers(THREADS).forEach(result.putArray("leftovers")::add);

@@ -22,6 +22,7 @@ import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.StoreUnavailableException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,6 +101,8 @@ final class ApplyEventTest {
             'z':{'queues':{'q':{'start':'latest','function':'x'}}}   | z.queues.q: This deployment may not
             'z':{'queues':{'q':{@,'isolation_level':'all'}}}         | z.queues.q: isolation_level
             'z':{'queues':{'q':{'start':'2026'}}}                    | z.queues.q: the start 2026
+            'z':{'queues':{'q':{'start':'2099-01'}}}                 | z.queues.q: The start 2099
+            'z':{'subscriptions':{'s':{'start':'2099-01-01'}}}       | z.subscriptions.s: The start 2099
             'z':{'subscriptions':{'redrive':{@}}}                    | z.subscriptions.redrive: The name
             'z':{'subscriptions':{'s':{@,'tries':0}}}                | z.subscriptions.s: The number of tries
             'z':{'subscriptions':{'s':{@,'paused':'yes'}}}           | z.subscriptions.s: paused
@@ -240,18 +243,29 @@ final class ApplyEventTest {
     @Test
     void groupWithAQueueGetsNoDefaultsAndItsChangesNameEachTopic() {
         apply("'old':{}");
-        http("PUT", "old/queues/q", "{'dead_letters':false}");
+        http("PUT", "old/queues/q", "{}");
         for (String name : List.of("share.isolation.level", "tidemark.retry.backoff.ms")) {
             send("POST", "/groups/q/configs:alter", "{'data':[{'name':'" + name + "','operation':'DELETE'}]}");
         }
 
-        apply("'t':{'queues':{'q':{'start':'latest','dead_letters':false}}}");
+        apply("'dlq.q':{'queues':{'q':{'start':'latest'}}}");
 
         assertThat(isolationAndWait()).isEmpty();
-        assertThat(apply("'t':{'queues':{'q':{@,'dead_letters':true}}}"))
-                .filteredOn(line -> !line.endsWith("create its dead-letter topic"))
+        assertThat(apply("'old':{'queues':{'q':{@,'dead_letters':false}}}"))
                 .hasSize(2)
-                .allMatch(line -> line.endsWith("for its queues on old, t"));
+                .allMatch(line -> line.endsWith("for its queues on dlq.q, old"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"t", "dlq.q"})
+    void deadLettersForAGroupWithQueuesOnTwoTopicsAreRefused(String topic) {
+        String queue = "':{'queues':{'q':{'start':'latest','dead_letters':false}}}";
+        apply("'dlq.q" + queue + ",'t" + queue + ",'u" + queue);
+
+        assertThatThrownBy(() -> apply("'" + topic + queue.replace("false", "true")))
+                .hasMessageContainingAll("topics." + topic + ".queues.q", "would mix");
+
+        assertThat(get("t/queues/q").hasNonNull("dead_letter_topic")).isFalse();
     }
 
     @ParameterizedTest
@@ -324,6 +338,7 @@ final class ApplyEventTest {
                 StrictJsonMapper.read(json("{'topics':{" + topics + "}}")),
                 api,
                 function -> Optional.empty(),
+                Clock.systemUTC(),
                 task -> new Thread(task).start());
 
         assertThat(plan.changes()).isEmpty();
@@ -378,6 +393,7 @@ final class ApplyEventTest {
                 StrictJsonMapper.read(json("{'topics':{" + topics + "}}")),
                 api,
                 function -> Optional.empty(),
+                Clock.systemUTC(),
                 Runnable::run);
     }
 

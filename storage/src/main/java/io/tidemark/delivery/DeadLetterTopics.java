@@ -17,6 +17,7 @@ import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.Sha256;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TimestampType;
 import io.tidemark.subscription.RedriveStore;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Stores dead letters, which are records that the function of a subscription could not handle. They are appended to a
@@ -157,14 +159,18 @@ public final class DeadLetterTopics {
 
     /**
      * Returns whether a letter is from a deleted topic that had the name of {@code source}. One from before 0.12.0 lacks the id
-     * of its topic. It is from a deleted one if both its record and the topic of the letters are older than {@code source}.
+     * of its topic. If both its record and the topic of the letters are older than {@code source}, the records of that topic decide.
      */
-    static boolean isOfDeletedTopic(StoredRecord letter, Topic letters, Topic source) {
+    static boolean isOfDeletedTopic(
+            StoredRecord letter, Topic letters, Topic source, Predicate<DeliveredRecord> isUnknown) {
         if (letter.headers().stream().anyMatch(header -> header.name().equals(TOPIC_ID))) {
             return !letter.headers().contains(header(TOPIC_ID, source.id().toString()));
         }
+        DeliveredRecord origin = restored(new DeliveredRecord(
+                new TopicPartition(letters.name(), 0), letter.offset(), TimestampType.CREATE_TIME, letter));
         return letters.createdAt().isBefore(source.createdAt())
-                && letter.timestampMs() < source.createdAt().toEpochMilli();
+                && letter.timestampMs() < source.createdAt().toEpochMilli()
+                && (!source.hasPartition(origin.source().partition()) || isUnknown.test(origin));
     }
 
     /** Returns what stands for a record that is too large to copy. */

@@ -103,8 +103,10 @@ record DeliveryRetryPolicy(Subscription subscription) {
         if (next <= cursor.next()) {
             return cursor;
         }
-        Attempts none = new Attempts(0, 0, 0, Instant.EPOCH, cursor.attempts().deadInARow(), "");
-        boolean hasFailed = cursor.attempts().tries() > 0 || cursor.state() == State.WAITING;
+        Attempts before = cursor.attempts();
+        Attempts none = new Attempts(0, 0, 0, Instant.EPOCH, before.deadInARow(), "");
+        boolean waitedForStore = before.refusals() == 0 && before.notBefore().isAfter(Instant.EPOCH);
+        boolean hasFailed = before.tries() > 0 || cursor.state() == State.WAITING || waitedForStore;
         return hasFailed ? cursor.at(next).with(State.ACTIVE, none) : cursor.at(next);
     }
 

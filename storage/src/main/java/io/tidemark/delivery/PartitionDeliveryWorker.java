@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -257,7 +258,7 @@ final class PartitionDeliveryWorker {
                     // The wait for memory has taken too long. The next round stops the delivery.
                     return Optional.of(cursor);
                 }
-                FetchResult fetched = fetch(name, from);
+                FetchResult fetched = fetch(partition.topic(), name.partition(), from, FETCH_BYTES);
                 reserved.shrinkTo(fetched instanceof FetchedBatches batches ? batches.sizeBytes() : 0);
                 if (fetched instanceof FetchResult.OutOfRange outOfRange) {
                     return skipTo(outOfRange.logStartOffset(), cursor);
@@ -373,7 +374,27 @@ final class PartitionDeliveryWorker {
                     .map(Subscription.Replay::selection)
                     .map(range -> record.timestampMs() < range.fromMs() || record.timestampMs() >= range.toMs())
                     .orElseGet(() -> subscription.isRedrive()
-                            && DeadLetterTopics.isOfDeletedTopic(record, partition.topic(), source));
+                            && DeadLetterTopics.isOfDeletedTopic(record, partition.topic(), source, this::hasNeverHad));
+        }
+
+        /** Returns whether the live topic ends before the place that this letter names, or has another record there. */
+        private boolean hasNeverHad(DeliveredRecord letter) {
+            StoredRecord copy = letter.record();
+            long offset = letter.sourceOffset();
+            FetchResult fetched = fetch(source, letter.source().partition(), offset, 1);
+            if (fetched instanceof FetchResult.FailedFetch failed) {
+                throw new RecordFilter.UndecidedException("cannot read the records: " + failed.details().message());
+            }
+            if (!(fetched instanceof FetchedBatches found)) {
+                return offset > ((FetchResult.OutOfRange) fetched).highWatermark();
+            }
+            AtomicBoolean differs = new AtomicBoolean(found.batches().isEmpty());
+            found.batches().forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
+                boolean isSame = record.timestampMs() == copy.timestampMs() && record.value().equals(copy.value());
+                differs.set(record.offset() == offset && !isSame);
+                return record.offset() < offset;
+            }));
+            return differs.get();
         }
 
         private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor, RecordsToDeliver next) {
@@ -431,10 +452,11 @@ final class PartitionDeliveryWorker {
             return subscription.settings().batchWindow();
         }
 
-        private FetchResult fetch(TopicPartition name, long offset) {
+        private FetchResult fetch(Topic topic, int number, long offset, int maxBytes) {
+            TopicPartition name = new TopicPartition(topic.name(), number);
             FetchRequest request = new FetchRequest(
-                    name, offset, FETCH_BYTES, IsolationLevel.READ_COMMITTED, Duration.ZERO, Optional.empty());
-            return reader.fetch().fetch(request, partition);
+                    name, offset, maxBytes, IsolationLevel.READ_COMMITTED, Duration.ZERO, Optional.empty());
+            return reader.fetch().fetch(request, new ResolvedPartition(topic, topic.partition(number)));
         }
 
         /** Skips records that were deleted before their delivery: moves the delivery position to the log start. */
@@ -479,10 +501,14 @@ final class PartitionDeliveryWorker {
                         leased, next, rules.forTooLarge(leased, next.records().get(0), now()));
             }
             Answer answer = invoker.call(subscription.settings().function(), next.records());
+            Decision decision = rules.afterCall(leased, next, answer, now());
             if (answer instanceof Answer.Unavailable && answer.mayRun()) {
+                // The lease stays until it expires, so that a pause waits for this call.
                 idleLeaseEnd = Instant.EPOCH;
+                replace(leased, decision.cursor());
+                return Optional.empty();
             }
-            return store(leased, next, rules.afterCall(leased, next, answer, now()));
+            return store(leased, next, decision);
         }
 
         private Optional<SubscriptionCursor> store(

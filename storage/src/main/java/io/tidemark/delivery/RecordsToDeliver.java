@@ -210,16 +210,17 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             return false;
         }
 
-        /** Replaces a mark that the record has, for example because a handler has passed its headers on. */
-        private static StoredRecord marked(StoredRecord record, long mark) {
+        /** Drops a mark that the record has, for example because a handler has passed its headers on. A replay adds its own. */
+        private StoredRecord marked(StoredRecord record) {
             List<RecordHeader> headers = new ArrayList<>(record.headers());
             headers.removeIf(header -> header.name().equals(Replay.HEADER));
-            headers.add(new RecordHeader(Replay.HEADER, Optional.of(Bytes.utf8(Long.toString(mark)))));
+            replay.map(own -> Bytes.utf8(Long.toString(own.mark())))
+                    .ifPresent(mark -> headers.add(new RecordHeader(Replay.HEADER, Optional.of(mark))));
             return new StoredRecord(record.offset(), record.timestampMs(), record.key(), record.value(), headers);
         }
 
         private DeliveredRecord delivered(StoredRecord stored) {
-            StoredRecord record = replay.map(own -> marked(stored, own.mark())).orElse(stored);
+            StoredRecord record = restoresSource ? stored : marked(stored);
             DeliveredRecord delivered = new DeliveredRecord(
                     partition, record.offset(), batch.orElseThrow().timestampType(), record);
             return restoresSource ? DeadLetterTopics.restored(delivered) : delivered;

@@ -28,7 +28,13 @@ import java.util.stream.IntStream;
  * delivery in all partitions. After a crash between these steps, the client can repeat its request to complete the
  * subscription.
  */
-public final class SubscriptionCreator {
+public record SubscriptionCreator(
+        TopicAdmin topics,
+        SubscriptionStore store,
+        SubscriptionStartOffsetLookup startFinder,
+        DeadLetterTopics deadLetters,
+        RecordFilter.Compiler filters,
+        RuntimeEnvironment environment) {
     static final int MAX_BATCH_SIZE = 10_000;
     static final int MAX_TRIES = 100;
 
@@ -36,28 +42,6 @@ public final class SubscriptionCreator {
     private static final long CLOCK_ERROR_MS = 60_000;
     private static final int DEFAULT_BATCH_SIZE = 100;
     private static final int DEFAULT_TRIES = 5;
-
-    private final TopicAdmin topics;
-    private final SubscriptionStore store;
-    private final SubscriptionStartOffsetLookup startFinder;
-    private final DeadLetterTopics deadLetters;
-    private final RecordFilter.Compiler filters;
-    private final RuntimeEnvironment environment;
-
-    SubscriptionCreator(
-            TopicAdmin topics,
-            SubscriptionStore store,
-            SubscriptionStartOffsetLookup startFinder,
-            DeadLetterTopics deadLetters,
-            RecordFilter.Compiler filters,
-            RuntimeEnvironment environment) {
-        this.topics = topics;
-        this.store = store;
-        this.startFinder = startFinder;
-        this.deadLetters = deadLetters;
-        this.filters = filters;
-        this.environment = environment;
-    }
 
     /**
      * Creates a subscription, or changes its settings.

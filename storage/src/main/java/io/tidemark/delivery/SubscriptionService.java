@@ -204,7 +204,8 @@ public final class SubscriptionService {
         long deleted = cursor.isLeased(now) ? 0 : dropped.keptBetween(cursor.next(), Math.min(next, end));
         Totals totals =
                 new Totals(cursor.totals().skipped() + deleted, cursor.totals().deadLetters());
-        return new SubscriptionStatus.Progress(partition.partition(), cursor.with(totals), lag, behind);
+        SubscriptionCursor shown = cursor.isLeased(now) ? cursor : cursor.with(Optional.empty());
+        return new SubscriptionStatus.Progress(partition.partition(), shown.with(totals), lag, behind);
     }
 
     /**
@@ -462,19 +463,7 @@ public final class SubscriptionService {
 
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
     public void wakeAll(Consumer<SubscriptionAndPartition> start) {
-        checkAll(start);
-    }
-
-    private Optional<Duration> checkAll(Consumer<SubscriptionAndPartition> start) {
-        Set<PartitionId> partitions = new LinkedHashSet<>();
-        Set<Long> replayIds = new HashSet<>();
-        boolean isComplete = store.forEachSubscription(subscription -> {
-            subscription.replay().ifPresent(any -> replayIds.add(subscription.incarnationId()));
-            if (!store.deleteIfOrphan(subscription) && !subscription.paused()) {
-                partitionsOf(subscription).forEach(partitions::add);
-            }
-        });
-        return starter.check(List.copyOf(partitions), replayIds, start).filter(lag -> isComplete);
+        wakeDueAndMeasureLag(start);
     }
 
     private Stream<PartitionId> partitionsOf(Subscription subscription) {
@@ -494,7 +483,29 @@ public final class SubscriptionService {
      *     subscription, a topic or a partition could not be checked
      */
     public Optional<Duration> wakeDueAndMeasureLag(Consumer<SubscriptionAndPartition> start) {
-        return checkAll(start);
+        Set<PartitionId> partitions = new LinkedHashSet<>();
+        Set<Long> replayIds = new HashSet<>();
+        boolean isComplete = store.forEachSubscription(subscription -> {
+            subscription.replay().ifPresent(replay -> {
+                replayIds.add(subscription.incarnationId());
+                if (replay.hasOldConditions(environment.clock().millis()) && hasEnded(subscription)) {
+                    store.update(subscription, subscription.droppedConditionsUpdate());
+                }
+            });
+            if (!store.deleteIfOrphan(subscription) && !subscription.paused()) {
+                partitionsOf(subscription).forEach(partitions::add);
+            }
+        });
+        return starter.check(List.copyOf(partitions), replayIds, start).filter(lag -> isComplete);
+    }
+
+    /** Reads only cursors, because the function that checks each minute has no access to the bucket. */
+    private boolean hasEnded(Subscription replay) {
+        return partitionsOf(replay)
+                .map(partition -> store.cursor(new SubscriptionAndPartition(partition, replay.name())))
+                .allMatch(found -> found.filter(cursor -> cursor.subscription() == replay.incarnationId())
+                        .filter(cursor -> cursor.next() >= cursor.until().orElseThrow())
+                        .isPresent());
     }
 
     /**

@@ -54,12 +54,13 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
         partitions = List.copyOf(partitions);
     }
 
-    /** Returns whether this is a replay that has no record left. */
+    /** Returns whether this is a replay that has no record left, and no call that may still have some. */
     public boolean isDone() {
         return subscription.isReplay()
                 && partitions.stream()
-                        .allMatch(
-                                each -> each.lag() == 0 && each.cursor().until().isPresent());
+                        .allMatch(each -> each.lag() == 0
+                                && each.cursor().until().isPresent()
+                                && each.cursor().lease().isEmpty());
     }
 
     /**

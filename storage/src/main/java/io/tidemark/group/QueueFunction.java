@@ -149,6 +149,11 @@ public record QueueFunction(
             return new Pause(refusals + 1, nowMs + pauseMs, Math.max(1, allowedCalls(concurrency, nowMs) / 2));
         }
 
+        /** A failure of the stores always gets the shortest pause, and makes no later one longer. */
+        public Pause afterOwnFailure(int concurrency, long nowMs) {
+            return nowMs < untilMs ? this : new Pause(refusals, nowMs + FIRST_MS, allowedCalls(concurrency, nowMs));
+        }
+
         /** Notes the refusal, but lets the calls go on. */
         public Pause afterRefusedRecord() {
             return new Pause(Math.max(1, refusals), untilMs, calls);

@@ -53,7 +53,7 @@ public record Subscription(
     private static final AttributePath BATCH_WINDOW = AttributePath.of("window");
     private static final String REPLAY = "replay";
     private static final String TO = "to";
-    private static final String CONDITIONS = "where";
+    private static final AttributePath CONDITIONS = AttributePath.of("where");
     private static final long VERSION_WITH_FILTERS = 5;
     private static final long VERSION_OF_REPLAY = 6;
 
@@ -78,9 +78,15 @@ public record Subscription(
         public static final String HEADER = "tidemark-replay";
 
         private static final String SUFFIX = "-replay";
+        private static final String DROPPED = "conditions that are not kept";
 
         /** The records with {@code fromMs <= timestamp < toMs} that meet these parameters of a read, in JSON or empty. */
         public record Selection(long fromMs, long toMs, String conditions) {}
+
+        /** Conditions can name a key, which an erasure does not find here. So they must not stay for ever. */
+        public boolean hasOldConditions(long nowMs) {
+            return nowMs - mark > Duration.ofHours(1).toMillis() && selection.conditions().startsWith("{");
+        }
 
         /** Returns empty if the name would be too long. */
         public static Optional<SubscriptionName> nameFor(SubscriptionName owner) {
@@ -219,6 +225,13 @@ public record Subscription(
         return update.build();
     }
 
+    /** The new text is no JSON, so that no delivery can take it for a selection of all records. */
+    public ItemUpdate droppedConditionsUpdate() {
+        ItemUpdate.Builder update = ItemUpdate.builder().set(CONDITIONS, ItemValue.of(Replay.DROPPED));
+        sameSubscriptionConditions().forEach(update::when);
+        return update.build();
+    }
+
     public Item encode() {
         ItemBuilder item = new ItemBuilder()
                 .version(version())
@@ -275,9 +288,10 @@ public record Subscription(
     }
 
     private static Replay replay(AttributeReader attributes) {
+        String conditions = attributes.text(CONDITIONS.attribute());
         return new Replay(
                 attributes.number(REPLAY),
-                new Replay.Selection(attributes.number(START), attributes.number(TO), attributes.text(CONDITIONS)));
+                new Replay.Selection(attributes.number(START), attributes.number(TO), conditions));
     }
 
     private static List<String> filters(AttributeReader attributes) {

@@ -21,7 +21,7 @@ record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRe
         Call call = ended.call();
         Answer answer = ended.answer().join();
         if (answer instanceof Answer.Unavailable refusal) {
-            noteRefusal(call, refusal);
+            noteRefusal(call, refusal, ended.isMade());
         } else if (!call.sent().isEmpty()) {
             lease.note(function -> function.with(function.pause().afterAnswer()));
         }
@@ -42,9 +42,12 @@ record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRe
         }
     }
 
-    private void noteRefusal(Call call, Answer.Unavailable refusal) {
+    private void noteRefusal(Call call, Answer.Unavailable refusal, boolean isMade) {
         long nowMs = clock.millis();
-        if (!refusal.mayTakeOthers()) {
+        if (!isMade) {
+            lease.note(function -> function.with(
+                    function.pause().afterOwnFailure(function.settings().concurrency(), nowMs)));
+        } else if (!refusal.mayTakeOthers()) {
             lease.note(function -> function.with(
                     function.pause().afterRefusal(function.settings().concurrency(), refusal.retryAfter(), nowMs)));
         } else if (call instanceof QueueCall records) {

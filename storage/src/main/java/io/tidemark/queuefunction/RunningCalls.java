@@ -29,7 +29,8 @@ final class RunningCalls implements AutoCloseable {
     private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(true);
 
     /** @param untilMs when the call has ended at the latest. It differs for each call of a run. */
-    record Started(Call call, CompletableFuture<Answer> answer, int sizeBytes, long atMs, long untilMs) {}
+    record Started(
+            Call call, CompletableFuture<Answer> answer, int sizeBytes, long atMs, long untilMs, boolean isMade) {}
 
     RunningCalls(SubscriberInvoker invoker, Executor threads, DeliveryMemory memory, RuntimeEnvironment environment) {
         this.invoker = invoker;
@@ -59,18 +60,18 @@ final class RunningCalls implements AutoCloseable {
                         .map(running -> running.exceptionally(RunningCalls::unexpected))
                         .orElseGet(() -> CompletableFuture.completedFuture(
                                 new Answer.Unavailable("there is no thread for the call", false)));
-        add(call, answer);
+        add(call, answer, /* isMade= */ true);
     }
 
     /** Adds a call that is not made. */
     void refuse(Call call, String error) {
-        add(call, CompletableFuture.completedFuture(new Answer.Unavailable(error, false)));
+        add(call, CompletableFuture.completedFuture(new Answer.Unavailable(error, false)), /* isMade= */ false);
     }
 
-    private void add(Call call, CompletableFuture<Answer> answer) {
+    private void add(Call call, CompletableFuture<Answer> answer, boolean isMade) {
         lastEndMs = Math.max(lastEndMs + 1, environment.clock().millis() + SubscriberInvoker.CALL_TIMEOUT.toMillis());
         Started one =
-                new Started(call, answer, call.sizeBytes(), environment.clock().millis(), lastEndMs);
+                new Started(call, answer, call.sizeBytes(), environment.clock().millis(), lastEndMs, isMade);
         memory.add(one.sizeBytes());
         started.add(one);
     }

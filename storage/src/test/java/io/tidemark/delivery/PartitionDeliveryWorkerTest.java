@@ -297,6 +297,32 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.deadLetters()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void callWhoseAnswerIsLostCountsAsRunningUntilItMustHaveEnded(boolean pausesDuringTheCall) {
+        SubscriptionService subscriptions = env.process.subscriptions();
+        env.subscribe();
+        env.answer(values -> {
+            if (pausesDuringTheCall) {
+                subscriptions.pause(DeliveryEnvironment.TOPIC, DeliveryEnvironment.NAME);
+            }
+            return new Answer.Unavailable("connection lost", true);
+        });
+        env.append(0, "a");
+        env.deliver();
+
+        subscriptions.pause(DeliveryEnvironment.TOPIC, DeliveryEnvironment.NAME);
+        env.passes(SubscriberInvoker.CALL_LIMIT);
+        assertThat(subscriptions.isCalling(env.status().subscription())).isTrue();
+        env.passes(Duration.ofMinutes(1));
+        assertThat(subscriptions.isCalling(env.status().subscription())).isFalse();
+
+        env.answer(values -> new Answer.Handled());
+        subscriptions.resume(DeliveryEnvironment.TOPIC, DeliveryEnvironment.NAME);
+        env.deliver();
+        assertThat(env.calls).containsExactly(List.of("a"), List.of("a"));
+    }
+
     @Test
     void retryIsDelayedIfPreviousInvocationMayStillBeRunning() {
         env.subscribe();

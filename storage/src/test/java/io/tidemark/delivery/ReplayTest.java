@@ -4,6 +4,7 @@ import static io.tidemark.delivery.DeliveryEnvironment.NAME;
 import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription;
@@ -18,6 +19,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
@@ -243,6 +245,72 @@ final class ReplayTest {
         assertThat(status().partitions().get(0).cursor().totals().skipped()).isEqualTo(2);
         assertThat(status().isDone()).isTrue();
         assertThat(env.calls).isEmpty();
+    }
+
+    @Test
+    void replayWhoseRecordsAreDeletedDuringACallIsNotDoneBeforeItHasCountedThem() {
+        append(env, 0, 110, 120);
+        subscribeAtTheEnd(env);
+        replay();
+        List<Boolean> isDone = new ArrayList<>();
+        env.answer(values -> {
+            env.log.deleteBefore(TopicEnvironment.partition(0), 2);
+            isDone.add(status().isDone());
+            throw new IllegalStateException("the process dies");
+        });
+
+        assertThatThrownBy(env::deliver).hasMessage("the process dies");
+        isDone.add(status().isDone());
+        env.log.passes(PartitionDeliveryWorker.LEASE);
+
+        assertThat(isDone).containsExactly(false, false);
+        assertThat(status().isDone()).isTrue();
+        assertThat(status().partitions().get(0).cursor().totals().skipped()).isEqualTo(2);
+    }
+
+    @Test
+    void liveRecordLosesAMarkThatItsWriterHasSet() {
+        env.subscribe();
+        RecordHeader other = new RecordHeader("trace", Optional.empty());
+        RecordHeader mark = new RecordHeader(Replay.HEADER, Optional.of(Bytes.utf8("soon")));
+        NewRecord record = new NewRecord(110, Optional.empty(), Optional.of(Bytes.utf8("a")), List.of(mark, other));
+        value(TopicEnvironment.produce(env.process, 0, BatchWriter.plain(List.of(record), Optional.empty())));
+
+        env.deliver();
+
+        assertThat(env.received.get(0).record().headers()).containsExactly(other);
+    }
+
+    @Test
+    void keyOfAReplayIsKeptOnlyUntilItHasEndedAndIsAnHourOld() {
+        env.process.useFilters(new RecordFilter.Compiler() {
+            @Override
+            public ResultOrError<RecordFilter> compile(List<String> patterns) {
+                return ResultOrError.of(RecordFilter.ALL);
+            }
+
+            @Override
+            public ResultOrError<RecordFilter> compile(String conditions) {
+                return ResultOrError.of(RecordFilter.ALL);
+            }
+        });
+        append(env, 1, 110);
+        subscribeAtTheEnd(env);
+        Replay.Selection ofAnn = new Replay.Selection(100, 200, "{\"key\":\"ann\"}");
+        ItemKey item = value(subscriptions.replay(TOPIC, NAME, ofAnn)).subscription().key();
+        value(subscriptions.pause(TOPIC, NAME));
+        env.passes(Duration.ofMinutes(62));
+        assertThat(status().subscription().replay().orElseThrow().selection()).isEqualTo(ofAnn);
+
+        value(subscriptions.resume(TOPIC, NAME));
+        env.passes(Duration.ofMinutes(2));
+
+        assertThat(status().isDone()).isTrue();
+        assertThat(env.log.items().get(item).orElseThrow().toString()).contains("not kept").doesNotContain("ann");
+        value(subscriptions.replay(TOPIC, NAME, ofAnn));
+        env.passes(Duration.ofMinutes(59));
+        assertThat(env.calls).hasSize(2);
+        assertThat(status().subscription().replay().orElseThrow().selection()).isEqualTo(ofAnn);
     }
 
     @Test

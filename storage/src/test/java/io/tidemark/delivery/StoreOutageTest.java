@@ -53,6 +53,22 @@ final class StoreOutageTest {
     }
 
     @Test
+    void errorOfAnOutageEndsWhenRecordsArePassedOver() {
+        env.subscribe(List.of("rare"), Duration.ZERO);
+        env.deliver();
+        env.passes(Duration.ofMinutes(2));
+        assertThat(env.status().state()).isEqualTo(State.WAITING);
+        env.faults.heal();
+
+        env.passes(Duration.ofMinutes(1));
+        env.append(0, "waits");
+
+        assertThat(env.progress(0).lag()).isOne();
+        assertThat(env.progress(0).cursor().attempts().lastError()).isEmpty();
+        assertThat(env.status().state()).isEqualTo(State.ACTIVE);
+    }
+
+    @Test
     void outageOfASecondNeedsNoCheckOfEachMinute() {
         env.duringNextSleep(env.faults::heal);
 

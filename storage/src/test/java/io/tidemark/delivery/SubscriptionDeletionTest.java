@@ -10,7 +10,9 @@ import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
@@ -31,6 +33,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a deletion or a pause reaches all that belongs to a subscription. Only its dead letters stay. */
 final class SubscriptionDeletionTest {
@@ -157,6 +160,42 @@ final class SubscriptionDeletionTest {
         env.deliver();
 
         assertThat(env.calls).containsExactly(List.of("a"), List.of("b"), List.of("a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void letterOfAnEarlierReleaseIsSentIfTheNewTopicHasOrHadItsOldRecord(boolean isTrimmed) {
+        StoredRecord ofDeleted = env.deadLetters().get(1);
+        long oldMs = ofDeleted.timestampMs();
+        value(env.process.topics().delete(TOPIC));
+        env.log.passes(Duration.ofMinutes(1));
+        env.log.create(TOPIC, 2);
+        for (String text : List.of("a", "corrected")) {
+            NewRecord loaded = new NewRecord(oldMs, Optional.empty(), Optional.of(Bytes.utf8(text)), List.of());
+            value(TopicEnvironment.produce(env.process, 0, BatchWriter.plain(List.of(loaded), Optional.empty())));
+        }
+        state.put("function", true);
+        env.deliver();
+        env.calls.clear();
+        appendAsAnEarlierRelease(env.deadLetters().get(0), oldMs);
+        appendAsAnEarlierRelease(ofDeleted, oldMs);
+        for (String place : List.of("0 2", "0 9", "1 0", "7 0")) {
+            String[] parts = place.split(" ", -1);
+            List<RecordHeader> headers = List.of(
+                    new RecordHeader("tidemark-topic", Optional.of(Bytes.utf8(TOPIC.value()))),
+                    new RecordHeader("tidemark-partition", Optional.of(Bytes.utf8(parts[0]))),
+                    new RecordHeader("tidemark-offset", Optional.of(Bytes.utf8(parts[1]))));
+            appendAsAnEarlierRelease(
+                    new StoredRecord(0, oldMs, Optional.empty(), Optional.of(Bytes.utf8(place)), headers), oldMs);
+        }
+        if (isTrimmed) {
+            env.log.deleteBefore(TopicEnvironment.partition(0), 1);
+        }
+
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a"));
     }
 
     private void appendAsAnEarlierRelease(StoredRecord letter, long timestampMs) {

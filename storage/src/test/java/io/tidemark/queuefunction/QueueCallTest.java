@@ -240,6 +240,27 @@ final class QueueCallTest {
     }
 
     @Test
+    void longOutageOfTheSchemasNeitherLengthensThePauseNorShrinksTheCalls() {
+        env.deliver.useSchemas(
+                topic -> {
+                    throw new AssertionError();
+                },
+                () -> record -> {
+                    if (env.time.elapsed().toSeconds() < 20) {
+                        throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "away");
+                    }
+                    return record;
+                });
+        env.append(0, "a", "b", "c", "d");
+        value(env.functions.put(QUEUE, new Settings("function", 2, 10, true), 100));
+
+        env.seconds(22);
+
+        assertThat(env.values()).containsExactlyInAnyOrder(List.of("a", "b"), List.of("c", "d"));
+        assertThat(env.callSeconds()).containsOnly(20L);
+    }
+
+    @Test
     void schemaThatCannotBeReadCostsNoDelivery() {
         env.deliver.useSchemas(
                 topic -> {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.partition.ParallelTaskRunner;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,11 +64,15 @@ public final class ApplyPlan {
      * @param threads for reading side by side
      */
     public static ApplyPlan of(
-            JsonNode declaration, ClusterApi api, Function<String, Optional<String>> refusal, Executor threads) {
+            JsonNode declaration,
+            ClusterApi api,
+            Function<String, Optional<String>> refusal,
+            Clock clock,
+            Executor threads) {
         ApplyPlan plan = new ApplyPlan(api, new ClusterView(api), Entry.topicsOf(declaration));
         Map<String, ObjectNode> groups = GroupPlanner.declaredIn(plan.topics);
-        Function<ApplyPlan, ReaderPlanner> newReaders =
-                target -> new ReaderPlanner(plan.view, target, new GroupPlanner(plan.view, target, groups), refusal);
+        Function<ApplyPlan, ReaderPlanner> newReaders = target ->
+                new ReaderPlanner(plan.view, target, new GroupPlanner(plan.view, target, groups), refusal, clock);
         plan.readAhead(newReaders, threads);
         TopicPlanner topicPlanner = new TopicPlanner(plan.view, plan);
         ReaderPlanner readers = newReaders.apply(plan);

@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.TimestampParser;
+import io.tidemark.delivery.SubscriptionCreator;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,13 +99,13 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
     }
 
     /** Returns the start for the API. Only that of a new entry has an effect. */
-    String start(boolean isNew) {
+    String start(boolean isNew, Clock clock) {
         String start = fields.required("start", fields.text("start"));
-        if (start.matches("\\d{4}-\\d{2}")
-                && TimestampParser.parse(start + "-01").isPresent()) {
-            return start + "-01";
+        Optional<Long> month = start.matches("\\d{4}-\\d{2}") ? TimestampParser.parse(start + "-01") : Optional.empty();
+        long startMs = fields.required("start", month.or(() -> TimestampParser.start(fields)));
+        if (isNew) {
+            HttpErrorConverter.valueOf(SubscriptionCreator.checkStart(startMs, clock));
         }
-        fields.required("start", TimestampParser.start(fields));
         if (isNew
                 && start.matches("\\d{4}")
                 && TimestampParser.parse(start + "-01-01").isPresent()) {
@@ -110,7 +113,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
                     + " would count as milliseconds, so all records would come. For that year, write " + start
                     + "-01.");
         }
-        return start;
+        return month.isPresent() ? start + "-01" : start;
     }
 
     boolean isPaused() {

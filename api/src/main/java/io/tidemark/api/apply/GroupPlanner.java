@@ -105,17 +105,18 @@ final class GroupPlanner {
         return getsLetters;
     }
 
-    /** Refuses a new queue as its PUT would, but before the first change. */
-    void refuseSharedLetters(String topic, Entry queue) {
+    /** Refuses a new queue as its PUT would, but before the first change. Also refuses new dead letters for several queues. */
+    void refuseSharedLetters(String topic, Entry queue, boolean getsLetters) {
         List<String> planned = newQueues.computeIfAbsent(queue.name(), group -> new ArrayList<>());
-        List<String> others = new ArrayList<>(planned);
-        others.addAll(api.topicsWithQueueOf(queue.name()).orElse(List.of()));
         planned.add(topic);
+        Stream<String> topics =
+                Stream.concat(planned.stream(), api.topicsWithQueueOf(queue.name()).orElse(List.of()).stream());
         String byDefault = settings(queue).path("dead_letters").asBoolean(true) ? "dlq." + queue.name() : "";
         // If the caller may not see the configs, the PUT decides.
         String letters =
                 ClusterView.unlessDenied(() -> configsOf(queue).getOrDefault(LETTERS, byDefault), denial -> "");
-        if (!letters.isEmpty() && !letters.equals(topic) && !others.stream().allMatch(letters::equals)) {
+        long sources = topics.distinct().filter(name -> !name.equals(letters)).count();
+        if (!letters.isEmpty() && sources > 1 && (getsLetters || !letters.equals(topic))) {
             throw queue.refused(
                     QueueAdmin.sharingRefusal(new QueueName(new TopicName(topic), new GroupId(queue.name()))));
         }

@@ -10,6 +10,7 @@ import io.tidemark.api.delivery.UrlSecrets;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.topic.TopicName;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,21 +21,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Plans the readers of topics: their subscriptions and queues. A missing node stands for one that does not exist. */
-final class ReaderPlanner {
+record ReaderPlanner(
+        ClusterView api, ApplyPlan plan, GroupPlanner groups, Function<String, Optional<String>> refusal, Clock clock) {
     private static final JsonNode NONE = MissingNode.getInstance();
     private static final String FUNCTION = "function";
-
-    private final ClusterView api;
-    private final ApplyPlan plan;
-    private final GroupPlanner groups;
-    private final Function<String, Optional<String>> refusal;
-
-    ReaderPlanner(ClusterView api, ApplyPlan plan, GroupPlanner groups, Function<String, Optional<String>> refusal) {
-        this.api = api;
-        this.plan = plan;
-        this.groups = groups;
-        this.refusal = refusal;
-    }
 
     /** @param partitions how many the topic has now; 0 if it is missing */
     void add(Entry topic, int partitions, List<Entry> subscriptions, List<Entry> queues) {
@@ -49,12 +39,9 @@ final class ReaderPlanner {
         for (Entry entry : queues) {
             entry.naming(() -> {
                 JsonNode current = partitions == 0 ? NONE : api.find(entry.path());
-                addQueue(entry, current);
+                addQueue(topic, entry, current);
                 addQueueFunction(entry, current.path(FUNCTION));
                 addCalls(entry, current.path(FUNCTION), newCallers);
-                if (current.isMissingNode()) {
-                    groups.refuseSharedLetters(topic.name(), entry);
-                }
             });
         }
         if (partitions > 0 && !newCallers.isEmpty()) {
@@ -63,7 +50,7 @@ final class ReaderPlanner {
     }
 
     private void addSubscription(Entry topic, Entry entry, JsonNode current, int partitions) {
-        String start = entry.start(current.isMissingNode());
+        String start = entry.start(current.isMissingNode(), clock);
         entry.fields().required(FUNCTION, entry.fields().text(FUNCTION));
         ObjectNode body = entry.over(current, Entry.SUBSCRIPTION_SETTINGS);
         SubscriptionJson.check(new TopicName(topic.name()), entry.name(), body.toString());
@@ -76,9 +63,12 @@ final class ReaderPlanner {
         }
     }
 
-    private void addQueue(Entry entry, JsonNode current) {
-        ObjectNode body = groups.body(entry).put("start", entry.start(current.isMissingNode()));
+    private void addQueue(Entry topic, Entry entry, JsonNode current) {
+        ObjectNode body = groups.body(entry).put("start", entry.start(current.isMissingNode(), clock));
         boolean getsLetters = groups.add(entry);
+        if (current.isMissingNode() || getsLetters) {
+            groups.refuseSharedLetters(topic.name(), entry, getsLetters);
+        }
         if (current.isMissingNode()) {
             String sideEffect = body.has("dead_letters") ? "" : groups.sideEffect(entry, GroupPlanner.LETTERS);
             plan.add(Phase.CREATE, entry, "create, " + differences(NONE, body) + sideEffect, "PUT", entry.path(), body);

@@ -22,26 +22,17 @@ import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** HTTP operations for the subscriptions of a topic. */
-public final class SubscriptionRoutes {
+public record SubscriptionRoutes(
+        SubscriptionService subscriptions, SubscriberInvocationConfig access, String clusterId) {
     private static final String NAME = "subscription_name";
     private static final int CREATED = 201;
-
-    private final SubscriptionService subscriptions;
-    private final SubscriberInvocationConfig access;
-    private final String clusterId;
-
-    public SubscriptionRoutes(SubscriptionService subscriptions, SubscriberInvocationConfig access, String clusterId) {
-        this.subscriptions = subscriptions;
-        this.access = access;
-        this.clusterId = clusterId;
-    }
 
     public Map<String, RouteHandler> byId() {
         return Map.of(
                 "listSubscriptions",
                 this::list,
                 "getSubscription",
-                this::get,
+                request -> reply(200, request),
                 "putSubscription",
                 this::put,
                 "deleteSubscription",
@@ -64,10 +55,6 @@ public final class SubscriptionRoutes {
                 .filter(status -> status.subscription().name().value().compareTo(after) > 0)
                 .toList();
         return ApiReply.json(200, json(request).list(request.topic(), rest));
-    }
-
-    private ApiReply get(ApiRequest request) {
-        return reply(200, request);
     }
 
     private ApiReply reply(int status, ApiRequest request) {

@@ -23,6 +23,9 @@ public final class ApiRefusal extends CommandFailure {
     /** A user with rights for some names is denied a mistyped one, whether it exists or not. */
     @Override
     public String hint() {
+        if (body.path("error_name").asText().equals(ErrorName.UNKNOWN_FIELD.name())) {
+            return " The API is older than this command. Upgrade it, or use the command of its release.";
+        }
         return (status == 403 || status == 404) ? nearestName.get() : "";
     }
 

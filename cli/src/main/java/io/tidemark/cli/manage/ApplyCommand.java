@@ -20,6 +20,7 @@ import io.tidemark.concurrent.DaemonThreadFactory;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -60,7 +61,8 @@ public final class ApplyCommand implements Runnable {
         Executor threads = Executors.newCachedThreadPool(new DaemonThreadFactory("apply"));
         try {
             JsonNode declaration = StrictJsonMapper.read(read());
-            ApplyPlan plan = ApplyPlan.of(declaration, routesOf(connection.connect()), ApplyCommand::refusal, threads);
+            ApplyPlan plan = ApplyPlan.of(
+                    declaration, routesOf(connection.connect()), ApplyCommand::refusal, Clock.systemUTC(), threads);
             plan.leftovers(threads).forEach(note);
             if (plan.changes().isEmpty()) {
                 note.accept("Nothing differs.");

@@ -29,8 +29,12 @@ final class Polling {
         if (!isQuiet.test(paused)) {
             listing.warn("Waiting for the calls that have begun. That takes at most six minutes.");
         }
-        if (!until(api, path, paused, isQuiet).at(part + "/state").asText().matches("PAUSED|DONE")) {
+        JsonNode last = until(api, path, paused, isQuiet).at(part);
+        if (!last.path("state").asText().matches("PAUSED|DONE")) {
             throw new CommandFailure("Somebody has ended the pause meanwhile.");
+        }
+        if (!last.has("is_calling")) {
+            throw new CommandFailure("Paused, but a call may run for six more minutes. The API is too old to say.");
         }
     }
 }

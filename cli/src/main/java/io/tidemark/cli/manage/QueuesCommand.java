@@ -157,6 +157,9 @@ public final class QueuesCommand implements Runnable {
         JsonNode queue = api.json(ApiCall.json("PUT", name.path(), body).repeatable());
         listing.say("Created the queue " + name.group + ". Its lag is " + queue.path("lag") + ".");
         long waitMs = queue.path("retry_backoff_ms").asLong();
+        if (waitMs == 0 && retryBackoff.isEmpty()) {
+            listing.warn("The group has no wait after a failure. Check its share.isolation.level too.");
+        }
         retryBackoff
                 .filter(wanted -> wanted.toMillis() != waitMs)
                 .ifPresent(wanted -> listing.say(

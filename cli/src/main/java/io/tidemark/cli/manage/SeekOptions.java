@@ -38,11 +38,11 @@ final class SeekOptions {
         return body;
     }
 
-    /** The request never names a distance, so it can be repeated if its answer is lost. */
+    /** The request names no distance, so it can be repeated. An API without consent refuses its validate_only. */
     void run(ApiClient api, String path, ObjectNode body, String noun, Listing listing) {
         JsonNode answer;
         try {
-            answer = api.json(ApiCall.json("POST", path, dryRun ? body.put("validate_only", true) : body)
+            answer = api.json(ApiCall.json("POST", path, body.put("validate_only", dryRun))
                     .repeatable());
         } catch (ApiRefusal e) {
             if (!e.body().path("error_name").asText().equals(ErrorName.CONSENT_NEEDED.name())) {

@@ -262,8 +262,8 @@ public final class SubscriptionsCommand implements Runnable {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         fields.forEach((field, text) ->
                 body.set(field, field.equals("filters") ? StrictJsonMapper.read(text) : body.textNode(text)));
-        JsonNode replay =
-                api.json(ApiCall.json("POST", name.path() + ":replay", body).repeatable());
+        // A repetition could come after the end of the replay, and would then start a second one.
+        JsonNode replay = api.json(ApiCall.json("POST", name.path() + ":replay", body));
         listing.say("Replaying " + PartitionRange.count(count)
                 + (replay.path("filters").isEmpty() ? "" : ", or those of them that pass the filters,")
                 + " as the subscription " + replay.path("subscription_name").asText() + ".");
@@ -275,6 +275,9 @@ public final class SubscriptionsCommand implements Runnable {
     private void awaitEnd(ApiClient api, Name owner, JsonNode replay) throws InterruptedException {
         Set<String> told = new HashSet<>(Set.of("ACTIVE", "DONE"));
         JsonNode done = Polling.until(api, owner.path() + "-replay", replay, now -> {
+            if (!now.at("/replay/mark").equals(replay.at("/replay/mark"))) {
+                throw new CommandFailure("Another replay has replaced this one, so its result is unknown.");
+            }
             String state = now.path("state").asText();
             if (told.add(state + now.path("reason").asText())) {
                 listing.warn(

@@ -9,6 +9,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,10 +116,21 @@ public final class TopicsCommand implements Runnable {
         Map<String, String> values = new LinkedHashMap<>(
                 ConfigChanges.of(options, List.of(), listing).values());
         values.putAll(ConfigChanges.of(configs, List.of(), listing).values());
-        if (!connection.connect().createTopic(topic, partitions, values)) {
+        ApiClient api = connection.connect();
+        if (!api.createTopic(topic, partitions, values)) {
             throw new CommandFailure("The topic " + topic + " exists. Change it with tidemark topics configure.");
         }
-        listing.say("Created the topic " + topic + ".");
+        listing.say("Created the topic " + topic + ". Its retention is " + retentionOf(api, topic) + ".");
+    }
+
+    private static String retentionOf(ApiClient api, String topic) {
+        try {
+            ApiCall call = ApiCall.get(ApiCall.topicPath(topic) + "/configs/retention.ms");
+            long ms = api.json(call).path("value").asLong();
+            return ms < 0 ? "forever" : ms == 0 ? "0" : TypedConfigs.inWords(Duration.ofMillis(ms));
+        } catch (CommandFailure e) {
+            return "unknown, because its configs cannot be read";
+        }
     }
 
     @Command(

@@ -42,8 +42,9 @@ final class TypedConfigs {
                 .toList();
     }
 
-    private static String inWords(Duration time) {
+    static String inWords(Duration time) {
         return Stream.of(
+                        time.toDays() + " day",
                         time.toHoursPart() + " hour",
                         time.toMinutesPart() + " minute",
                         time.toSecondsPart() + " second",

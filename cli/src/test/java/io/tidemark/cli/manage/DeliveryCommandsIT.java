@@ -8,6 +8,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
@@ -22,8 +24,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -95,6 +99,87 @@ final class DeliveryCommandsIT {
                         + "\"skipped\":2,\"read_again\":0}\n");
         assertThat(run(seek + "2026-05-21").err()).contains("skips 0 records and reads 1 record again");
         assertThat(run(seek + "latest").err()).contains("skips 2 records");
+    }
+
+    /** The proxy renames the fields that the API of 0.11.0 does not know. */
+    @Test
+    void olderApiMovesNothingAndIsNamedAsTheCause() throws IOException {
+        run("topics create older");
+        run("subscriptions create older s" + option);
+        run("queues create older older-q");
+        run("queues set-function older older-q" + option);
+        run("groups seek older-g older --to earliest");
+        try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
+            older.rewrite(text -> text.replaceAll("\"(validate_only|allow)\"", "\"$1_later\""));
+            older.rewriteAnswers(text -> text.replace("is_calling", "unknown"));
+
+            for (String line : List.of(
+                    "subscriptions seek older s --to -1h",
+                    "queues seek older older-q --to -1h",
+                    "groups seek older-g older --offset 0",
+                    "topics configure older segment.ms=1d")) {
+                assertThat(failure(line, older)).as(line).contains("The API is older than this command");
+            }
+            for (String line : List.of("subscriptions pause older s", "queues pause older older-q")) {
+                assertThat(failure(line, older)).as(line).contains("Paused, but a call may run");
+            }
+        }
+    }
+
+    @Test
+    void createNamesTheRetentionThatTheTopicHasGot() throws IOException {
+        assertThat(run("topics create lasting").out()).endsWith("Its retention is forever.\n");
+        try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
+            older.rewrite(text -> text.replace("[]", "[{\"name\":\"retention.ms\",\"value\":\"604800000\"}]"));
+            assertThat(result("topics create weekly", older.url()).out()).endsWith("Its retention is 7 days.\n");
+
+            older.refuse(403, request -> request.contains("/configs/"));
+            CommandResult hidden = result("topics create hidden", older.url());
+            assertThat(hidden.status()).isZero();
+            assertThat(hidden.out()).contains("Created the topic hidden. Its retention is unknown");
+        }
+    }
+
+    @Test
+    void createSaysIfAQueueHasGotNoWait() {
+        run("topics create hasty");
+        assertThat(run("queues create hasty patient").err()).isEmpty();
+        assertThat(run("queues create hasty hasty --retry-backoff-ms 0").err()).isEmpty();
+
+        assertThat(run("queues create dlq.hasty hasty").err()).contains("no wait");
+    }
+
+    @Test
+    void replayWhoseAnswerIsLostIsNotStartedAgain() throws IOException {
+        run("write once tea");
+        run("subscriptions create once s" + option);
+        List<String> starts = new CopyOnWriteArrayList<>();
+        try (UnreliableProxy proxy = new UnreliableProxy(
+                SERVER.url().toString(), number -> starts.size() == 1 ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
+            proxy.rewrite(text -> {
+                Optional.of(text).filter(url -> url.endsWith(":replay")).ifPresent(starts::add);
+                return text;
+            });
+
+            assertThat(failure("subscriptions replay once s --from -1h", proxy)).contains("504");
+        }
+
+        assertThat(starts).hasSize(1);
+    }
+
+    @Test
+    void waitFailsIfAnotherReplayHasTakenTheName() throws IOException {
+        status = new CompletableFuture<>();
+        run("write taken tea");
+        run("subscriptions create taken s" + option);
+        AtomicInteger marks = new AtomicInteger();
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
+            proxy.rewriteAnswers(text -> text.contains("\"mark\":") && marks.incrementAndGet() > 1
+                    ? text.replace("\"mark\":", "\"mark\":1").replace("ACTIVE", "DONE")
+                    : text);
+
+            assertThat(failure("subscriptions replay taken s --from -1h --wait", proxy)).contains("Another replay");
+        }
     }
 
     @Test
@@ -249,8 +334,18 @@ final class DeliveryCommandsIT {
         return result;
     }
 
+    private static String failure(String line, UnreliableProxy proxy) {
+        CommandResult result = result(line, proxy.url());
+        assertThat(result.status()).as("%s: %s", line, result.out()).isOne();
+        return result.err();
+    }
+
     private static CommandResult result(String line) {
-        String[] words = (line + " --url " + SERVER.url()).split(" ", -1);
+        return result(line, SERVER.url().toString());
+    }
+
+    private static CommandResult result(String line, String url) {
+        String[] words = (line + " --url " + url).split(" ", -1);
         return CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length));
     }
 }

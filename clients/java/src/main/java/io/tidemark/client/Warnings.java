@@ -20,7 +20,8 @@ final class Warnings {
         once(
                 List.of(group),
                 "The group " + group + " sets no wait, so a short outage can use up all deliveries of a record."
-                        + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0.");
+                        + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0."
+                        + " Without share.isolation.level=read_committed, it also gets aborted records.");
     }
 
     static void ifUncompared(Cursor start, JsonNode uncompared) {

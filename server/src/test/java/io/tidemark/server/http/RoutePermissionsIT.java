@@ -28,6 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -445,7 +446,7 @@ class RoutePermissionsIT {
         String file = data.fill("{'topics':{'$other':{'queues':{'$other':{'start':'latest','dead_letters':false}}}}}");
 
         ApplyPlan plan = ApplyPlan.of(
-                StrictJsonMapper.read(file.replace('\'', '"')), api, url -> Optional.empty(), Runnable::run);
+                StrictJsonMapper.read(file.replace('\'', '"')), api, url -> Optional.empty(), Clock.systemUTC(), Runnable::run);
 
         assertThat(plan.changes().toString())
                 .contains("for its queues on 1 topic that you may not see")

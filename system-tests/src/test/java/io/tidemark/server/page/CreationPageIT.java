@@ -170,6 +170,25 @@ final class CreationPageIT extends PageWithLogins {
 
     @Test
     @Nightly
+    void tickedBoxGivesAWaitToAGroupThatHasAQueueWithoutOne() {
+        String group = unique("hasty");
+        String other = unique("other");
+        admin.json("POST", "topics", "{'topic_name':'" + other + "'}");
+        admin.json("PUT", "topics/" + other + "/queues/" + group, "{'dead_letters':false}");
+        admin.send(
+                "POST",
+                "groups/" + group + "/configs:alter",
+                "{'data':[{'name':'tidemark.retry.backoff.ms','operation':'DELETE'}]}");
+        fillConsumer(ADMIN, "queue", group);
+        user.click("Keep records");
+
+        user.confirm("Create");
+
+        user.sees("#done", "a wait of 10 seconds");
+    }
+
+    @Test
+    @Nightly
     void newQueueHasNeitherSettingIfItsBoxesAreOff() {
         fillConsumer(ADMIN, "queue", unique("bare"));
         user.click("Keep records");
