@@ -101,16 +101,13 @@ record SubscriptionDeliveryStarter(
         return subscriptions.forEachCursor(partition, (id, cursor) -> {
             if (cursor.state() != State.PAUSED && cursor.next() < cursor.end(head)) {
                 behind.accept(cursor);
-                if (!isBusy(cursor, environment.clock().instant())) {
+                Instant now = environment.clock().instant();
+                // The lease of a running delivery must expire first, and the pause after a failed call must end.
+                if (!cursor.isLeased(now) && !cursor.attempts().notBefore().isAfter(now)) {
                     start.accept(id);
                 }
             }
         });
-    }
-
-    /** A running delivery holds a lease, which must expire first. After a failed call, its pause must end too. */
-    private static boolean isBusy(SubscriptionCursor cursor, Instant now) {
-        return cursor.isLeased(now) || cursor.attempts().notBefore().isAfter(now);
     }
 
     private Duration highestLag(PartitionId partition, PartitionHead head, List<SubscriptionCursor> behind) {

@@ -91,11 +91,10 @@ public final class SubscriptionService {
             DeliveryPools pools,
             RecordFilter.Compiler filters,
             RuntimeEnvironment environment) {
-        DeadLetterTopics deadLetters = log.deadLetters();
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartOffsetLookup(log.listOffsets());
-        this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, filters, environment);
+        this.creation = new SubscriptionCreator(topics, store, startFinder, log.deadLetters(), filters, environment);
         this.replays = new ReplayStarter(
                 store,
                 creation,
@@ -105,7 +104,7 @@ public final class SubscriptionService {
         this.filters = filters;
         this.delivery = new PartitionDeliveryWorker(
                 store,
-                deadLetters,
+                log.deadLetters(),
                 new PartitionDeliveryWorker.Reader(log.partitions(), log.heads(), log.fetch(), log.decoders(), filters),
                 pools,
                 environment);

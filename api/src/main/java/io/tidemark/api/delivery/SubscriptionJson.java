@@ -24,10 +24,9 @@ import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /** Reads and writes the JSON of subscriptions. */
-public final class SubscriptionJson {
+public record SubscriptionJson(String clusterId, boolean showsSecrets) {
     /** With this field, a new subscription or function of a queue gets no call before a request could pause it. */
     public static final String START_PAUSED = "start_paused";
 
@@ -39,14 +38,6 @@ public final class SubscriptionJson {
     private static final String DONE = "DONE";
     private static final int MAX_REPLAY_CHARS = 16_384;
     private static final long NO_END_MS = Instant.parse("9999-12-31T23:59:59Z").toEpochMilli();
-
-    private final String clusterId;
-    private final UnaryOperator<String> shown;
-
-    SubscriptionJson(String clusterId, boolean showsSecrets) {
-        this.clusterId = clusterId;
-        this.shown = showsSecrets ? UnaryOperator.identity() : UrlSecrets::hide;
-    }
 
     static SubscriptionRequest readPut(TopicName topic, String name, String text) {
         JsonFieldReader body = JsonFieldReader.ofBody(
@@ -145,7 +136,7 @@ public final class SubscriptionJson {
                 .put("cluster_id", clusterId)
                 .put("topic_name", subscription.topic().value())
                 .put("subscription_name", subscription.name().value())
-                .put("function", shown.apply(settings.function()))
+                .put("function", shown(settings.function()))
                 .put("start", start(settings.start()))
                 .put("batch_size", settings.batchSize())
                 .put("tries", settings.tries())
@@ -184,7 +175,11 @@ public final class SubscriptionJson {
         SubscriptionCursor first = waiting.get(0).cursor();
         return (waiting.size() > 1 ? waiting.size() + " partitions wait. " : "") + "Partition "
                 + waiting.get(0).partition() + " waits at offset " + first.next() + ": "
-                + shown.apply(first.attempts().lastError());
+                + shown(first.attempts().lastError());
+    }
+
+    private String shown(String text) {
+        return showsSecrets ? text : UrlSecrets.hide(text);
     }
 
     private static String start(long start) {
@@ -203,7 +198,7 @@ public final class SubscriptionJson {
                 .put("tries", progress.cursor().attempts().tries())
                 .put("dead_letters", progress.cursor().totals().deadLetters())
                 .put("skipped", progress.cursor().totals().skipped())
-                .put("last_error", shown.apply(progress.cursor().attempts().lastError()));
+                .put("last_error", shown(progress.cursor().attempts().lastError()));
         Instant notBefore = progress.cursor().attempts().notBefore();
         if (notBefore.isAfter(Instant.EPOCH)) {
             json.put("retry_at", notBefore.toString());
