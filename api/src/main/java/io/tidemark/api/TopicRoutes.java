@@ -1,6 +1,5 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.admin.TopicListPage;
@@ -196,7 +195,8 @@ final class TopicRoutes {
                 .map(each -> each.name().value())
                 .filter(hasLetters)
                 .toList();
-        List<String> visible = letters.stream().filter(request.permissions()::maySeeTopic).toList();
+        List<String> visible =
+                letters.stream().filter(request.permissions()::maySeeTopic).toList();
         ObjectNode json = StrictJsonMapper.object();
         service.tidemark().tables().list().stream()
                 .filter(table -> !table.dropping())

@@ -5,7 +5,6 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.log.ErasedKeys;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.produce.BatchAppendResult;
-import io.tidemark.produce.ErasureService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
@@ -13,7 +12,6 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.Sha256;
 import io.tidemark.record.StoredRecord;
@@ -24,12 +22,10 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -116,10 +112,18 @@ public final class DeadLetterTopics {
     public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> letters) {
         return PartitionErrorConverter.guard(topic, () -> {
             TreeMap<Long, NewRecord> kept = new TreeMap<>(letters);
-            boolean hasKeys = kept.values().stream().anyMatch(letter -> letter.key().isPresent());
+            boolean hasKeys =
+                    kept.values().stream().anyMatch(letter -> letter.key().isPresent());
             Map<Bytes, Long> tombstones = hasKeys ? erased.read(read, kept.firstKey()) : Map.of();
-            kept.entrySet().removeIf(letter -> letter.getKey() <= letter.getValue().key().map(key -> tombstones.get(Sha256.of(key.asByteBuffer()))).orElse(-1L));
-            return kept.isEmpty() ? ResultOrError.of(0L) : write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
+            kept.entrySet()
+                    .removeIf(letter -> letter.getKey()
+                            <= letter.getValue()
+                                    .key()
+                                    .map(key -> tombstones.get(Sha256.of(key.asByteBuffer())))
+                                    .orElse(-1L));
+            return kept.isEmpty()
+                    ? ResultOrError.of(0L)
+                    : write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
         });
     }
 

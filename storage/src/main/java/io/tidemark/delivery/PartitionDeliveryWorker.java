@@ -383,17 +383,20 @@ final class PartitionDeliveryWorker {
             long offset = letter.sourceOffset();
             FetchResult fetched = fetch(source, letter.source().partition(), offset, 1);
             if (fetched instanceof FetchResult.FailedFetch failed) {
-                throw new RecordFilter.UndecidedException("cannot read the records: " + failed.details().message());
+                throw new RecordFilter.UndecidedException(
+                        "cannot read the records: " + failed.details().message());
             }
             if (!(fetched instanceof FetchedBatches found)) {
                 return offset > ((FetchResult.OutOfRange) fetched).highWatermark();
             }
             AtomicBoolean differs = new AtomicBoolean(found.batches().isEmpty());
-            found.batches().forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
-                boolean isSame = record.timestampMs() == copy.timestampMs() && record.value().equals(copy.value());
-                differs.set(record.offset() == offset && !isSame);
-                return record.offset() < offset;
-            }));
+            found.batches()
+                    .forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
+                        boolean isSame = record.timestampMs() == copy.timestampMs()
+                                && record.value().equals(copy.value());
+                        differs.set(record.offset() == offset && !isSame);
+                        return record.offset() < offset;
+                    }));
             return differs.get();
         }
 

@@ -85,7 +85,8 @@ public record Subscription(
 
         /** Conditions can name a key, which an erasure does not find here. So they must not stay for ever. */
         public boolean hasOldConditions(long nowMs) {
-            return nowMs - mark > Duration.ofHours(1).toMillis() && selection.conditions().startsWith("{");
+            return nowMs - mark > Duration.ofHours(1).toMillis()
+                    && selection.conditions().startsWith("{");
         }
 
         /** Returns empty if the name would be too long. */

@@ -297,7 +297,8 @@ final class ReplayTest {
         append(env, 1, 110);
         subscribeAtTheEnd(env);
         Replay.Selection ofAnn = new Replay.Selection(100, 200, "{\"key\":\"ann\"}");
-        ItemKey item = value(subscriptions.replay(TOPIC, NAME, ofAnn)).subscription().key();
+        ItemKey item =
+                value(subscriptions.replay(TOPIC, NAME, ofAnn)).subscription().key();
         value(subscriptions.pause(TOPIC, NAME));
         env.passes(Duration.ofMinutes(62));
         assertThat(status().subscription().replay().orElseThrow().selection()).isEqualTo(ofAnn);
@@ -306,7 +307,9 @@ final class ReplayTest {
         env.passes(Duration.ofMinutes(2));
 
         assertThat(status().isDone()).isTrue();
-        assertThat(env.log.items().get(item).orElseThrow().toString()).contains("not kept").doesNotContain("ann");
+        assertThat(env.log.items().get(item).orElseThrow().toString())
+                .contains("not kept")
+                .doesNotContain("ann");
         value(subscriptions.replay(TOPIC, NAME, ofAnn));
         env.passes(Duration.ofMinutes(59));
         assertThat(env.calls).hasSize(2);

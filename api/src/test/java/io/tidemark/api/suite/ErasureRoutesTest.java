@@ -8,16 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.table.TableRegistry;
 import io.tidemark.topic.StoredTable;
-import io.tidemark.topic.TopicName;
-import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

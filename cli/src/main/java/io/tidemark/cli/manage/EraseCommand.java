@@ -1,7 +1,5 @@
 package io.tidemark.cli.manage;
 
-import java.util.concurrent.Callable;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.route.StrictUtf8Codec;
@@ -16,6 +14,7 @@ import io.tidemark.cli.manage.KeyCounts.InPartition;
 import io.tidemark.record.Bytes;
 import io.tidemark.topic.TopicConfig;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -23,8 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

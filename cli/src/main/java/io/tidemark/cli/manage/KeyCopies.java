@@ -1,9 +1,5 @@
 package io.tidemark.cli.manage;
 
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -16,11 +12,15 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds and erases a key in the table and the dead letters of a topic, and in the tables and letters of those letters.
@@ -53,14 +53,26 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 failures.add("The key can stay in the table and the dead letters. " + e.getMessage());
                 return new Outcome(false, failures, List.of());
             }
-            List<String> tables = copies.path("topics_with_table").valueStream().map(JsonNode::asText).toList();
-            List<String> names = copies.path("dead_letter_topics").valueStream().map(JsonNode::asText).toList();
+            List<String> tables = copies.path("topics_with_table")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList();
+            List<String> names = copies.path("dead_letter_topics")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList();
             List<String> leftovers = new ArrayList<>();
             int before = followed.size();
-            for (String name : Stream.concat(Stream.of(topic), names.stream()).filter(each -> !followed.contains(each)).toList()) {
-                Optional<Set<Integer>> partitions = name.equals(topic) ? Optional.of(Set.of()) : search(name, followed, leftovers);
+            for (String name : Stream.concat(Stream.of(topic), names.stream())
+                    .filter(each -> !followed.contains(each))
+                    .toList()) {
+                Optional<Set<Integer>> partitions =
+                        name.equals(topic) ? Optional.of(Set.of()) : search(name, followed, leftovers);
                 if (partitions.isPresent() && followed.add(name)) {
-                    attempt(name, failures, () -> action.accept(new Copy(name, partitions.get(), tables.contains(name))));
+                    attempt(
+                            name,
+                            failures,
+                            () -> action.accept(new Copy(name, partitions.get(), tables.contains(name))));
                 }
             }
             // Letters of the topic itself are all found in the first round.
@@ -70,10 +82,14 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                             + " and delete for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
                 }
                 failures.addAll(leftovers);
-                return new Outcome(!names.isEmpty(), failures, tables.stream()
-                        .filter(name -> !followed.contains(name) && name.startsWith("dlq."))
-                        .map(name -> "If " + name + " has had letters of " + topic + ", its table can still have them. Then run: " + commandFor.apply(name))
-                        .toList());
+                return new Outcome(
+                        !names.isEmpty(),
+                        failures,
+                        tables.stream()
+                                .filter(name -> !followed.contains(name) && name.startsWith("dlq."))
+                                .map(name -> "If " + name + " has had letters of " + topic
+                                        + ", its table can still have them. Then run: " + commandFor.apply(name))
+                                .toList());
             }
         }
     }
@@ -88,9 +104,11 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         AtomicBoolean isCopy = new AtomicBoolean();
         attempt(name, leftovers, () -> {
             new KeySearches(api, name, err).all(KeyCounts.exactly(key), record -> {
-                String origin = record.key().isEmpty() ? TOO_LARGE : record.origin().orElse("other writers");
+                String origin =
+                        record.key().isEmpty() ? TOO_LARGE : record.origin().orElse("other writers");
                 if (record.hasValue() || record.origin().isPresent()) {
-                    origins.computeIfAbsent(record.partition(), any -> new HashSet<>()).add(origin);
+                    origins.computeIfAbsent(record.partition(), any -> new HashSet<>())
+                            .add(origin);
                 } else if (KeyCounts.hasOrder(api, name, record.partition(), record.offset())) {
                     origins.put(record.partition(), new HashSet<>());
                 }
@@ -111,7 +129,8 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     /** Call this when the topic has its orders, which stop new letters. */
     Outcome erase(Consumer<String> report) {
         return walk(copy -> {
-            copy.partitions.forEach(partition -> send(copy.name, StrictJsonMapper.object().put("partition_id", partition)));
+            copy.partitions.forEach(
+                    partition -> send(copy.name, StrictJsonMapper.object().put("partition_id", partition)));
             if (!copy.partitions.isEmpty()) {
                 report.accept("Maintenance removes the key's dead letters from " + copy.name + " too.");
             }

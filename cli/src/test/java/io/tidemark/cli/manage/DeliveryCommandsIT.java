@@ -178,7 +178,8 @@ final class DeliveryCommandsIT {
                     ? text.replace("\"mark\":", "\"mark\":1").replace("ACTIVE", "DONE")
                     : text);
 
-            assertThat(failure("subscriptions replay taken s --from -1h --wait", proxy)).contains("Another replay");
+            assertThat(failure("subscriptions replay taken s --from -1h --wait", proxy))
+                    .contains("Another replay");
         }
     }
 

@@ -2,16 +2,14 @@ package io.tidemark.cli.manage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Exhaustive;
-import io.tidemark.simulation.TestEnvironment;
-import io.tidemark.table.TableRegistry;
-import io.tidemark.server.http.ServerApiHost;
-import io.tidemark.api.HandlerDependencies;
-import java.util.Map;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
+import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.server.http.ServerApiHost;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.table.TableRegistry;
 import io.tidemark.testing.TidemarkServer;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,6 +17,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -137,7 +137,10 @@ final class EraseCopiesIT {
         run("queues create dlq.TOPIC-g TOPIC-a --start earliest");
         rejectAll("dlq.TOPIC-g", "TOPIC-a");
         for (String name : List.of("TOPIC", "dlq.TOPIC-g")) {
-            send("POST", "/v3/clusters/local/topics/" + name + "/keys:erase", named("{\"partition_id\":0,\"key\":{\"type\":\"STRING\",\"data\":\"KEY\"}}"));
+            send(
+                    "POST",
+                    "/v3/clusters/local/topics/" + name + "/keys:erase",
+                    named("{\"partition_id\":0,\"key\":{\"type\":\"STRING\",\"data\":\"KEY\"}}"));
         }
 
         run("erase TOPIC -k KEY -y");
@@ -150,17 +153,24 @@ final class EraseCopiesIT {
     void tableOfLettersThatAreGoneIsErasedForASubscriptionAndNamedForAQueue() {
         TestEnvironment log = new TestEnvironment(1);
         log.create(topic, 1, Map.of());
-        List.of(topic + ".mail.dead", "dlq.packers").forEach(name -> log.create(name, 1, Map.of("tidemark.table.enable", "true")));
+        List.of(topic + ".mail.dead", "dlq.packers")
+                .forEach(name -> log.create(name, 1, Map.of("tidemark.table.enable", "true")));
         TableRegistry tables = log.process().tables();
-        tables.jobs().forEach(job -> tables.report(job.table(), job.table().progress().with(Optional.empty(), Optional.empty(), 0, Optional.of(""))));
+        tables.jobs()
+                .forEach(job -> tables.report(
+                        job.table(),
+                        job.table().progress().with(Optional.empty(), Optional.empty(), 0, Optional.of(""))));
         try (ServerApiHost host = new ServerApiHost()) {
             host.start(new HandlerDependencies(log.process(), "test", log.clock()));
             url = host.url();
 
-            assertThat(run("erase TOPIC -k KEY -y").err()).contains(named("Then run: tidemark erase dlq.packers --key=KEY"));
+            assertThat(run("erase TOPIC -k KEY -y").err())
+                    .contains(named("Then run: tidemark erase dlq.packers --key=KEY"));
         }
 
-        assertThat(tables.list()).extracting(table -> table.topic() + " " + tables.removals(table).size())
+        assertThat(tables.list())
+                .extracting(
+                        table -> table.topic() + " " + tables.removals(table).size())
                 .containsExactly("dlq.packers 0", topic + ".mail.dead 1");
     }
 

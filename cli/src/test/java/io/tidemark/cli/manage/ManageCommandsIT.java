@@ -288,7 +288,8 @@ class ManageCommandsIT {
 
         assertThat(run("queues --format table")).containsPattern("parcels +packers +1 +1 +1 +dlq.packers");
         assertThat(run("queues describe parcels packers --format table")).containsPattern("\n0 +2 +1 +1 +0");
-        assertThat(run("queues seek parcels packers --to earliest")).contains("\"offset\":0", "\"skipped\":0,\"read_again\":2}");
+        assertThat(run("queues seek parcels packers --to earliest"))
+                .contains("\"offset\":0", "\"skipped\":0,\"read_again\":2}");
         assertThat(run("queues --format table")).containsPattern("parcels +packers +3 +0 ");
         run("queues delete parcels packers");
         assertThat(run("queues list parcels")).isEmpty();

@@ -446,7 +446,11 @@ class RoutePermissionsIT {
         String file = data.fill("{'topics':{'$other':{'queues':{'$other':{'start':'latest','dead_letters':false}}}}}");
 
         ApplyPlan plan = ApplyPlan.of(
-                StrictJsonMapper.read(file.replace('\'', '"')), api, url -> Optional.empty(), Clock.systemUTC(), Runnable::run);
+                StrictJsonMapper.read(file.replace('\'', '"')),
+                api,
+                url -> Optional.empty(),
+                Clock.systemUTC(),
+                Runnable::run);
 
         assertThat(plan.changes().toString())
                 .contains("for its queues on 1 topic that you may not see")

@@ -129,44 +129,39 @@ public final class GroupRequestForwarder {
         add(ApiKeys.SHARE_GROUP_HEARTBEAT, new ShareGroupHeartbeatApi(groups.groupConfigs(), admission)::answer);
     }
 
-private CompletableFuture<SyncGroupResponse> sync(RunningCoordinator coordinator, SyncGroupRequest request, ClientRequestContext source) {
-                    if (!request.areMandatoryProtocolTypeAndNamePresent()) {
-                        throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
-                    }
-                    return admission
-                            .sync(
-                                    coordinator,
-                                    request.data(),
-                                    () -> coordinator
-                                            .service()
-                                            .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
-                            .thenApply(SyncGroupResponse::new);
-                }
+    private CompletableFuture<SyncGroupResponse> sync(
+            RunningCoordinator coordinator, SyncGroupRequest request, ClientRequestContext source) {
+        if (!request.areMandatoryProtocolTypeAndNamePresent()) {
+            throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
+        }
+        return admission
+                .sync(
+                        coordinator,
+                        request.data(),
+                        () -> coordinator
+                                .service()
+                                .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
+                .thenApply(SyncGroupResponse::new);
+    }
 
-private CompletableFuture<ConsumerGroupHeartbeatResponse> consumerHeartbeat(RunningCoordinator coordinator,
-                        ConsumerGroupHeartbeatRequest request,
-                        ClientRequestContext source) {
-                    source.entries()
-                            .requireTopics(
-                                    Objects.requireNonNullElse(request.data().subscribedTopicNames(), List.of()));
-                    groups.groupConfigs()
-                            .prepareHeartbeat(
-                                    request.data().groupId(), request.data().memberEpoch());
-                    commitFilter.heartbeat(request.data().memberId());
-                    if (request.data().memberEpoch() == 0) {
-                        // Refresh the topic metadata: the joining member may subscribe to a topic that was just created.
-                        coordinator.topicUpdater().refresh();
-                    }
-                    return admission
-                            .heartbeat(
-                                    coordinator,
-                                    request.data(),
-                                    source.context().clientId(),
-                                    () -> coordinator
-                                            .service()
-                                            .consumerGroupHeartbeat(source.context(), request.data()))
-                            .thenApply(ConsumerGroupHeartbeatResponse::new);
-                }
+    private CompletableFuture<ConsumerGroupHeartbeatResponse> consumerHeartbeat(
+            RunningCoordinator coordinator, ConsumerGroupHeartbeatRequest request, ClientRequestContext source) {
+        source.entries().requireTopics(Objects.requireNonNullElse(request.data().subscribedTopicNames(), List.of()));
+        groups.groupConfigs()
+                .prepareHeartbeat(request.data().groupId(), request.data().memberEpoch());
+        commitFilter.heartbeat(request.data().memberId());
+        if (request.data().memberEpoch() == 0) {
+            // Refresh the topic metadata: the joining member may subscribe to a topic that was just created.
+            coordinator.topicUpdater().refresh();
+        }
+        return admission
+                .heartbeat(
+                        coordinator,
+                        request.data(),
+                        source.context().clientId(),
+                        () -> coordinator.service().consumerGroupHeartbeat(source.context(), request.data()))
+                .thenApply(ConsumerGroupHeartbeatResponse::new);
+    }
 
     /** Kafka's coordinator counts a repeated protocol as that of another member. The group could then never choose one. */
     private static JoinGroupRequestData withDistinctProtocols(JoinGroupRequestData request) {
