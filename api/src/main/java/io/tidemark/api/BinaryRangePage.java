@@ -21,9 +21,9 @@ import java.util.Optional;
  * @param progress a JSON object with the fields that say how far the read is
  */
 public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
-    static final int LOG_APPEND_TIME = 1;
-    static final int ABORTED = 2;
-    static final int TOO_LARGE = 4;
+    private static final int LOG_APPEND_TIME = 1;
+    private static final int ABORTED = 2;
+    private static final int TOO_LARGE = 4;
 
     /** Partition, offset, timestamp, flags, and the number of headers. */
     private static final int RECORD_FRAME_BYTES = 4 + 8 + 8 + 1 + 4;

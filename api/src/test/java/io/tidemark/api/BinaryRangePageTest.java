@@ -2,6 +2,7 @@ package io.tidemark.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.api.suite.BinaryRangePages;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;

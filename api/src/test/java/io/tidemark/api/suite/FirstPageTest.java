@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.BinaryRangePages;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RangePageJson;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.api.BinaryRangePages;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.metered.MeteredItemStore;

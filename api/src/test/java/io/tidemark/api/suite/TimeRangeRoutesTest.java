@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.BinaryRangePage;
-import io.tidemark.api.BinaryRangePages;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.util.ArrayList;

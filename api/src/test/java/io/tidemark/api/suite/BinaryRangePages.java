@@ -1,9 +1,6 @@
-package io.tidemark.api;
+package io.tidemark.api.suite;
 
-import static io.tidemark.api.BinaryRangePage.ABORTED;
-import static io.tidemark.api.BinaryRangePage.LOG_APPEND_TIME;
-import static io.tidemark.api.BinaryRangePage.TOO_LARGE;
-
+import io.tidemark.api.BinaryRangePage;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
@@ -17,6 +14,10 @@ import java.util.Optional;
 
 /** Decodes the binary form of a page for tests that cannot use the Java client. */
 public final class BinaryRangePages {
+    private static final int LOG_APPEND_TIME = 1;
+    private static final int ABORTED = 2;
+    private static final int TOO_LARGE = 4;
+
     private BinaryRangePages() {}
 
     /** Returns empty unless the bytes are such a page. The records share the bytes. */
