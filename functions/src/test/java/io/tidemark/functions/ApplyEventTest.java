@@ -203,8 +203,9 @@ final class ApplyEventTest {
     void settingsOfAnExistingQueueChangeItsGroup() {
         int waitMs = 0;
         for (boolean hasLetters : List.of(false, true, false, true)) {
-            String topics = "'t':{'queues':{'q':{@}}},'u':{'queues':{'q':{@,'dead_letters':%s,'retry_backoff_ms':%d}}}"
-                    .formatted(hasLetters, waitMs);
+            String topics =
+                    "'t':{'queues':{'q':{@}}},'dlq.q':{'queues':{'q':{@,'dead_letters':%s,'retry_backoff_ms':%d}}}"
+                            .formatted(hasLetters, waitMs);
             apply(topics);
 
             assertThat(get("t/queues/q").hasNonNull("dead_letter_topic")).isEqualTo(hasLetters);

@@ -39,9 +39,12 @@ record ReaderPlanner(
         for (Entry entry : queues) {
             entry.naming(() -> {
                 JsonNode current = partitions == 0 ? NONE : api.find(entry.path());
-                addQueue(topic, entry, current);
+                boolean getsLetters = addQueue(entry, current);
                 addQueueFunction(entry, current.path(FUNCTION));
                 addCalls(entry, current.path(FUNCTION), newCallers);
+                if (current.isMissingNode() || getsLetters) {
+                    groups.refuseSharedLetters(topic.name(), entry, getsLetters);
+                }
             });
         }
         if (partitions > 0 && !newCallers.isEmpty()) {
@@ -63,12 +66,10 @@ record ReaderPlanner(
         }
     }
 
-    private void addQueue(Entry topic, Entry entry, JsonNode current) {
+    /** Returns whether its group gets dead letters by this plan. */
+    private boolean addQueue(Entry entry, JsonNode current) {
         ObjectNode body = groups.body(entry).put("start", entry.start(current.isMissingNode(), clock));
         boolean getsLetters = groups.add(entry);
-        if (current.isMissingNode() || getsLetters) {
-            groups.refuseSharedLetters(topic.name(), entry, getsLetters);
-        }
         if (current.isMissingNode()) {
             String sideEffect = body.has("dead_letters") ? "" : groups.sideEffect(entry, GroupPlanner.LETTERS);
             plan.add(Phase.CREATE, entry, "create, " + differences(NONE, body) + sideEffect, "PUT", entry.path(), body);
@@ -76,6 +77,7 @@ record ReaderPlanner(
             // The PUT changes nothing else of a queue that exists.
             plan.add(Phase.CREATE, entry, "create its dead-letter topic", "PUT", entry.path(), body);
         }
+        return getsLetters;
     }
 
     private boolean lacksLetterTopic(JsonNode queue) {
