@@ -78,16 +78,18 @@ public final class QueuesCommand implements Runnable {
         ApiClient api = connection.connect();
         // A topic that does not exist is an error, and no empty list.
         topic.ifPresent(name -> api.bytes(ApiCall.get(ApiCall.topicPath(name))));
-        listing.print(
-                api.list("/queues").stream()
-                        .filter(queue -> topic.map(queue.path("topic_name").asText()::equals)
-                                .orElse(true))
-                        .map(queue -> pathOf(
-                                queue.path("topic_name").asText(),
-                                queue.path("group_id").asText()))
-                        .flatMap(path -> api.find(path).stream())
-                        .toList(),
-                COLUMNS);
+        listing.print(read(api, topic), COLUMNS);
+    }
+
+    static List<JsonNode> read(ApiClient api, Optional<String> topic) {
+        return api.list("/queues").stream()
+                .filter(queue ->
+                        topic.map(queue.path("topic_name").asText()::equals).orElse(true))
+                .map(queue -> pathOf(
+                        queue.path("topic_name").asText(),
+                        queue.path("group_id").asText()))
+                .flatMap(path -> api.find(path).stream())
+                .toList();
     }
 
     @Command(aliases = "lag", description = "show a queue, and its lag in each partition")

@@ -5,6 +5,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.RegistryClient;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -15,9 +16,17 @@ final class TopicLeftovers {
 
     private TopicLeftovers() {}
 
-    /** Call this before the deletion, which takes the subscriptions along. */
+    /** Call this before the deletion, which takes the subscriptions and queues along. */
     static List<String> of(String topic, ApiClient api, RegistryClient registry) {
-        return Stream.of(table(topic, api), deadLetters(topic, api), subjects(topic, registry))
+        Supplier<Stream<String>> ofSubscriptions = () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
+                .map(found -> topic + "." + found.path("subscription_name").asText() + ".dead");
+        Supplier<Stream<String>> ofQueues = () -> QueuesCommand.read(api, Optional.of(topic)).stream()
+                .map(queue -> queue.path("dead_letter_topic").asText(""));
+        return Stream.of(
+                        table(topic, api),
+                        deadLetters(topic, api, "subscriptions", ofSubscriptions),
+                        deadLetters(topic, api, "queues", ofQueues),
+                        subjects(topic, registry))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -32,13 +41,15 @@ final class TopicLeftovers {
                         .toList());
     }
 
-    private static List<String> deadLetters(String topic, ApiClient api) {
+    private static List<String> deadLetters(
+            String topic, ApiClient api, String owners, Supplier<Stream<String>> names) {
         return unlessRefused(
-                "The dead letters of its subscriptions stay, if it has any.",
-                () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
-                        .map(found ->
-                                topic + "." + found.path("subscription_name").asText() + ".dead")
-                        .filter(letters -> api.find(ApiCall.topicPath(letters)).isPresent())
+                "The dead letters of its " + owners + " stay, if it has any.",
+                () -> names.get()
+                        .distinct()
+                        .filter(letters -> !letters.isEmpty()
+                                && !letters.equals(topic)
+                                && api.find(ApiCall.topicPath(letters)).isPresent())
                         .map(letters -> "The topic " + letters + " stays, with the dead letters.")
                         .toList());
     }

@@ -430,6 +430,10 @@ class ManageCommandsIT {
     void deletionOfATopicNamesWhatStays() {
         writeThreeDays("rich");
         run("subscriptions create rich mail --function " + SERVER.url() + "/nothing");
+        run("queues create rich rich-packers");
+        run("queues create rich rich-counters --dead-letters false");
+        writeThreeDays("poor");
+        run("queues create poor poor-packers");
         run("tables enable rich");
         run("schemas register ../docs/sample/order.avsc --subject rich-value");
 
@@ -438,6 +442,7 @@ class ManageCommandsIT {
                 .containsExactly(
                         "Its table stays, with all rows. `tidemark tables drop rich` deletes it.",
                         "The topic rich.mail.dead stays, with the dead letters.",
+                        "The topic dlq.rich-packers stays, with the dead letters.",
                         "The subject rich-value stays, with its schemas.");
     }
 
