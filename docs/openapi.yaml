@@ -851,7 +851,7 @@ paths:
                 type: object
                 required: [topics_with_table, dead_letter_topics, hidden_dead_letter_topics]
                 properties:
-                  topics_with_table: {type: array, items: {type: string}, description: "which of this topic and the following ones have a table"}
+                  topics_with_table: {type: array, items: {type: string}, description: "which of this topic and those named like the following ones have a table. They can be deleted, and the table can be damaged."}
                   dead_letter_topics:
                     description: All topics named `dlq.*` or `TOPIC.*.dead`. The headers of a letter name its topic.
                     type: array

@@ -75,9 +75,9 @@ final class TableRoutes {
                 .toList();
         Optional<StoredTable> table = tables.erase(topic, key, ends);
         table.map(StoredTable::progress)
-                .flatMap(last -> Optional.of(last.obstacle().orElse(NO_RUN))
-                        .filter(text -> !text.isEmpty())
-                        .or(last::error))
+                .flatMap(last -> last.obstacle().isEmpty()
+                        ? last.error().or(() -> Optional.of(NO_RUN))
+                        : last.obstacle().filter(text -> !text.isEmpty()).or(last::error))
                 .ifPresent(reason -> {
                     throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
                             KafkaError.POLICY_VIOLATION, "The table keeps the rows of the key for now. " + reason)));

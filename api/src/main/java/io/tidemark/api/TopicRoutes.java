@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -191,20 +192,22 @@ final class TopicRoutes {
         TopicName topic = service.topic(request).name();
         Predicate<String> hasLetters = Pattern.compile("dlq\\..*|" + Pattern.quote(topic.value()) + "\\..+\\.dead")
                 .asMatchPredicate();
-        List<String> letters = service.tidemark().topics().all().stream()
-                .map(each -> each.name().value())
-                .filter(hasLetters)
-                .toList();
-        List<String> visible =
-                letters.stream().filter(request.permissions()::maySeeTopic).toList();
+        List<TopicName> live =
+                service.tidemark().topics().all().stream().map(Topic::name).toList();
+        List<TopicName> withRows = service.tidemark().tables().topicsWithRows(live);
+        Predicate<String> isVisible = hasLetters.and(request.permissions()::maySeeTopic);
         ObjectNode json = StrictJsonMapper.object();
-        service.tidemark().tables().list().stream()
-                .filter(table -> !table.dropping())
-                .map(table -> table.topic().value())
-                .filter(name -> name.equals(topic.value()) || visible.contains(name))
+        withRows.stream()
+                .map(TopicName::value)
+                .filter(isVisible.or(topic.value()::equals))
                 .forEach(json.putArray("topics_with_table")::add);
-        visible.forEach(json.putArray("dead_letter_topics")::add);
-        return ApiReply.json(200, json.put("hidden_dead_letter_topics", letters.size() - visible.size()));
+        live.stream().map(TopicName::value).filter(isVisible).forEach(json.putArray("dead_letter_topics")::add);
+        long hidden = Stream.concat(live.stream(), withRows.stream())
+                .map(TopicName::value)
+                .distinct()
+                .filter(hasLetters.and(isVisible.negate()))
+                .count();
+        return ApiReply.json(200, json.put("hidden_dead_letter_topics", hidden));
     }
 
     /** The log of changes gets the offset, and never the key. */

@@ -80,6 +80,22 @@ public final class TableRegistry {
         return List.copyOf(all().values());
     }
 
+    /** Returns the topics, also deleted ones, whose table keeps its rows. An unreadable table counts for the {@code live} ones that it fits. */
+    public List<TopicName> topicsWithRows(List<TopicName> live) {
+        List<TopicName> found = new ArrayList<>();
+        new ItemIterator(items, TableItem.range(ITEMS_PER_QUERY)).forEachRemaining(entry -> {
+            Optional<StoredTable> table = decode(entry.key(), entry.item());
+            if (table.isEmpty()) {
+                live.stream()
+                        .filter(name -> TableItem.key(name).equals(entry.key()))
+                        .forEach(found::add);
+            } else if (!table.get().dropping()) {
+                found.add(table.get().topic());
+            }
+        });
+        return found;
+    }
+
     /**
      * Stores the progress of a table. Writes nothing if it is unchanged, or if a user has dropped the table or has asked
      * for a repair meanwhile.

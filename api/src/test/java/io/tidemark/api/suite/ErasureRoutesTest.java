@@ -114,6 +114,8 @@ abstract class ErasureRoutesTest {
         TableRegistry tables = api.tidemark().tables();
         StoredTable table = tables.jobs().get(0).table();
         assertRefused(post("/keys:erase", body), 400, "No run that can erase rows", "tables.s3_key");
+        tables.report(table, table.progress().withError("Glue has denied it"));
+        assertRefused(post("/keys:erase", body), 400, "Glue has denied it");
         tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("The tag x")));
 
         assertRefused(post("/keys:erase", body), 400, "keeps the rows", "The tag x");

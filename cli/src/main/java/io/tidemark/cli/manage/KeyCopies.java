@@ -82,14 +82,19 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                             + " and delete for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
                 }
                 failures.addAll(leftovers);
-                return new Outcome(
-                        !names.isEmpty(),
-                        failures,
-                        tables.stream()
-                                .filter(name -> !followed.contains(name) && name.startsWith("dlq."))
-                                .map(name -> "If " + name + " has had letters of " + topic
-                                        + ", its table can still have them. Then run: " + commandFor.apply(name))
-                                .toList());
+                List<String> notes = new ArrayList<>();
+                for (String name : tables) {
+                    if (!names.contains(name) && isOfSubscription(name)) {
+                        failures.add("The key can stay in the table of the deleted topic " + name
+                                + ". Drop that table, or create that topic again. Then repeat this command.");
+                    } else if (!followed.contains(name) && name.startsWith("dlq.")) {
+                        notes.add(
+                                "If " + name + " has had letters of " + topic + ", its table can still have them. Then "
+                                        + (names.contains(name) ? "run: " : "create that topic again, and run: ")
+                                        + commandFor.apply(name));
+                    }
+                }
+                return new Outcome(!names.isEmpty(), failures, notes);
             }
         }
     }
@@ -119,11 +124,15 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             if (hasOurs && !others.isEmpty()) {
                 throw new CommandFailure("It also has records from " + String.join(", ", others) + " there.");
             }
-            boolean isOurs = !origins.isEmpty() || name.matches(Pattern.quote(topic) + "\\.[^.]+\\.dead");
+            boolean isOurs = !origins.isEmpty() || isOfSubscription(name);
             origins.values().removeIf(Set::isEmpty);
             isCopy.set(hasOurs || (isOurs && origins.isEmpty()));
         });
         return Optional.of(origins.keySet()).filter(any -> isCopy.get());
+    }
+
+    private boolean isOfSubscription(String name) {
+        return name.matches(Pattern.quote(topic) + "(\\.[^.]+\\.dead)+");
     }
 
     /** Call this when the topic has its orders, which stop new letters. */

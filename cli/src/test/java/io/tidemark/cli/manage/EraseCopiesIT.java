@@ -7,10 +7,15 @@ import io.tidemark.Exhaustive;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.layout.TableItem;
 import io.tidemark.server.http.ServerApiHost;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.AttributePath;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
 import io.tidemark.table.TableRegistry;
 import io.tidemark.testing.TidemarkServer;
+import io.tidemark.topic.TopicName;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,8 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** KEY stands for a key that no other test has. */
 final class EraseCopiesIT {
@@ -150,28 +158,104 @@ final class EraseCopiesIT {
     }
 
     @Test
+    @Exhaustive
+    void lastSearchOfTheLettersWaitsForOneThatIsBeingWritten() {
+        createWithLetters("TOPIC", "TOPIC-g");
+
+        run("erase TOPIC -k KEY -y");
+
+        assertThat(timeOfTombstone("dlq.TOPIC-g") - timeOfTombstone("TOPIC")).isGreaterThanOrEqualTo(2_000);
+    }
+
+    @Test
     void tableOfLettersThatAreGoneIsErasedForASubscriptionAndNamedForAQueue() {
+        TestEnvironment log =
+                logWithTables("TOPIC.mail.dead", "TOPIC.mail.dead.again.dead", "TOPIC.eu.mail.dead", "dlq.packers");
+
+        CommandResult result = eraseIn(log);
+
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.err()).contains(named("Then run: tidemark erase dlq.packers --key=KEY"));
+        assertThat(tablesWithARequest(log)).containsExactly("TOPIC.mail.dead", "TOPIC.mail.dead.again.dead");
+    }
+
+    @Test
+    void tableOfADeletedTopicOfLettersFailsUntilThatTopicIsCreatedAgain() {
+        TestEnvironment log = logWithTables("TOPIC.mail.dead", "dlq.packers");
+        Stream.of("TOPIC.mail.dead", "dlq.packers")
+                .forEach(name -> log.process().topics().delete(new TopicName(named(name))));
+
+        CommandResult failed = eraseIn(log);
+        log.create(named("TOPIC.mail.dead"), 1, Map.of());
+
+        assertThat(failed.status()).isOne();
+        assertThat(failed.err())
+                .contains(
+                        named("can stay in the table of the deleted topic TOPIC.mail.dead"),
+                        "create that topic again, and run: tidemark erase dlq.packers");
+        assertThat(eraseIn(log).status()).isZero();
+        assertThat(tablesWithARequest(log)).containsExactly("TOPIC.mail.dead");
+    }
+
+    @ParameterizedTest
+    @Exhaustive
+    @ValueSource(strings = {"TOPIC", "TOPIC.mail.dead"})
+    void damagedTableFailsWithItsNameAndTheOthersGetTheirRequest(String damaged) {
+        TestEnvironment log = logWithTables("TOPIC", "TOPIC.mail.dead", "other");
+        for (String name : List.of(named(damaged), "other")) {
+            log.items()
+                    .update(
+                            TableItem.key(new TopicName(name)),
+                            ItemUpdate.builder()
+                                    .set(AttributePath.of("next"), ItemValue.of("x"))
+                                    .build());
+        }
+
+        CommandResult result = eraseIn(log);
+
+        assertThat(result.status()).isOne();
+        assertThat(result.err())
+                .contains("The key can stay in", named("tidemark erase " + damaged + " --key=KEY"))
+                .doesNotContain("table other");
+        assertThat(tablesWithARequest(log)).hasSize(1).doesNotContain(damaged);
+    }
+
+    /** Returns a log with TOPIC, in which a run has found no obstacle in the tables of these topics. */
+    private TestEnvironment logWithTables(String... names) {
         TestEnvironment log = new TestEnvironment(1);
-        log.create(topic, 1, Map.of());
-        List.of(topic + ".mail.dead", "dlq.packers")
-                .forEach(name -> log.create(name, 1, Map.of("tidemark.table.enable", "true")));
+        Stream.of(names).forEach(name -> log.create(named(name), 1, Map.of("tidemark.table.enable", "true")));
+        if (!List.of(names).contains("TOPIC")) {
+            log.create(topic, 1, Map.of());
+        }
         TableRegistry tables = log.process().tables();
         tables.jobs()
                 .forEach(job -> tables.report(
                         job.table(),
                         job.table().progress().with(Optional.empty(), Optional.empty(), 0, Optional.of(""))));
+        return log;
+    }
+
+    private CommandResult eraseIn(TestEnvironment log) {
         try (ServerApiHost host = new ServerApiHost()) {
             host.start(new HandlerDependencies(log.process(), "test", log.clock()));
             url = host.url();
-
-            assertThat(run("erase TOPIC -k KEY -y").err())
-                    .contains(named("Then run: tidemark erase dlq.packers --key=KEY"));
+            return result("erase TOPIC -k KEY -y");
         }
+    }
 
-        assertThat(tables.list())
-                .extracting(
-                        table -> table.topic() + " " + tables.removals(table).size())
-                .containsExactly("dlq.packers 0", topic + ".mail.dead 1");
+    private List<String> tablesWithARequest(TestEnvironment log) {
+        TableRegistry tables = log.process().tables();
+        return tables.list().stream()
+                .filter(table -> !tables.removals(table).isEmpty())
+                .map(table -> table.topic().value().replace(topic, "TOPIC"))
+                .toList();
+    }
+
+    private long timeOfTombstone(String name) {
+        return StrictJsonMapper.read(
+                        run("read " + name + " --key KEY --newest -n 1").out())
+                .path("timestamp")
+                .asLong();
     }
 
     private void createWithLetters(String name, String group) {

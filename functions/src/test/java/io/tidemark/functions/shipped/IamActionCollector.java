@@ -41,7 +41,9 @@ import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsStores;
+import io.tidemark.table.TableRegistry;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
@@ -164,7 +166,9 @@ final class IamActionCollector {
     private void tables() {
         create("queried", TopicConfig.TABLE_ENABLE, "true");
         // The function "tables" stores the item of a new table. That function has its own check.
-        service.tidemark().tables().jobs();
+        TableRegistry tables = service.tidemark().tables();
+        StoredTable table = tables.jobs().get(0).table();
+        tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("")));
         IamActionInterceptor.take();
         call("GET", "/v3/clusters/roles/tables", "");
         call("GET", TOPICS + "/queried/table", "");
