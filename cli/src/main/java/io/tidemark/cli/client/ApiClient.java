@@ -188,7 +188,7 @@ public final class ApiClient implements Cluster {
         boolean isTemporary = failure instanceof ApiOutage;
         String message = String.valueOf(failure.getMessage());
         return (isTemporary ? failure.getCause() : failure) instanceof ApiRefusal refusal
-                ? new Problem(message, refusal.status(), refusal.body(), isTemporary, refusal.status() >= 500)
+                ? new Problem(message, refusal.status(), refusal.body(), isTemporary, refusal.mayHaveApplied)
                 : new Problem(message, 0, MissingNode.getInstance(), isTemporary, true);
     }
 
@@ -205,9 +205,11 @@ public final class ApiClient implements Cluster {
     /** Sends a call once, with a path from the root. Returns the answer, also an error of Tidemark other than 401. */
     public ApiReply relay(ApiCall call) {
         Answer answer = answerOf(retrier.sendOnce(request(root, call), ATTEMPT_TIME));
-        if (!answer.isSuccess()
-                && (answer.status() == 401 || refusal(root, call, answer).isFromGateway())) {
-            throw refusal(root, call, answer);
+        if (!answer.isSuccess()) {
+            ApiRefusal refusal = refusal(root, call, answer, /* mayHaveApplied= */ false);
+            if (answer.status() == 401 || refusal.isFromGateway()) {
+                throw refusal;
+            }
         }
         return ApiReply.json(answer.status(), Bytes.wrap(answer.body()))
                 .with(answer.user().map(name -> Map.of("tidemark-user", name)).orElse(Map.of()));
@@ -277,6 +279,7 @@ public final class ApiClient implements Cluster {
 
     private byte[] send(String prefix, ApiCall call, Predicate<Answer> isResult) {
         Outcome outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
+        boolean mayHaveApplied = outcome.mayHaveApplied();
         // A quota can ask for more time or attempts than an outage gets. The attempt has had no effect.
         while (outcome.answer().filter(this::isOverQuota).isPresent()) {
             Answer refused = outcome.answer().orElseThrow();
@@ -286,13 +289,14 @@ public final class ApiClient implements Cluster {
             }
             LockSupport.parkNanos(refused.retryAfter().toNanos());
             outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
+            mayHaveApplied |= outcome.mayHaveApplied();
         }
         Answer answer = answerOf(outcome);
         if (isResult.test(answer)) {
             return answer.body();
         }
         boolean isOutage = outcome.isTemporary() && (call.isRepeatable() || !outcome.mayHaveApplied());
-        ApiRefusal refusal = refusal(prefix, call, answer);
+        ApiRefusal refusal = refusal(prefix, call, answer, mayHaveApplied);
         throw isOutage ? new ApiOutage(refusal) : refusal;
     }
 
@@ -330,7 +334,7 @@ public final class ApiClient implements Cluster {
         }
     }
 
-    private ApiRefusal refusal(String prefix, ApiCall call, Answer answer) {
+    private ApiRefusal refusal(String prefix, ApiCall call, Answer answer, boolean mayHaveApplied) {
         int status = answer.status();
         JsonNode error = errorIn(answer.body());
         String message = error.path("message").asText("");
@@ -344,7 +348,11 @@ public final class ApiClient implements Cluster {
             message = base + " " + login.refusal();
         }
         return new ApiRefusal(
-                status, error, message, () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));
+                status,
+                error,
+                message,
+                mayHaveApplied || status >= 500,
+                () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));
     }
 
     /** Returns what an IAM policy must allow. The query is no part of that, and can have a user's data. */

@@ -9,13 +9,17 @@ import java.util.function.Supplier;
 public final class ApiRefusal extends CommandFailure {
     private static final long serialVersionUID = 1L;
 
+    /** Whether any attempt of the request may have had an effect. */
+    final boolean mayHaveApplied;
+
     private final int status;
     private final transient JsonNode body;
     private final transient Supplier<String> nearestName;
 
-    ApiRefusal(int status, JsonNode body, String message, Supplier<String> nearestName) {
+    ApiRefusal(int status, JsonNode body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
         super(message);
         this.nearestName = nearestName;
+        this.mayHaveApplied = mayHaveApplied;
         this.status = status;
         this.body = body;
     }

@@ -50,6 +50,11 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class WriteCommand implements Callable<Integer> {
+    // Lines without a key change their partition with each request. And these many may be stored although the command
+    // fails.
+    private static final int MAX_REQUEST_RECORDS = 2_000;
+    private static final int MAX_REQUEST_BYTES = 500_000;
+
     /** The exit status if a record counts against {@code --if-end}. A script then reads and decides again. */
     private static final int CONFLICT = 3;
 
@@ -191,7 +196,7 @@ public final class WriteCommand implements Callable<Integer> {
             throw new CommandFailure("With --if-end, all records are one request, which can have "
                     + HttpLimits.MAX_BATCH_ENTRIES + " records and " + HttpLimits.MAX_CARRIED_BYTES + " bytes.");
         }
-        if (waiting.size() == LineWriter.MAX_RECORDS || size > LineWriter.BATCH_BYTES) {
+        if (waiting.size() == MAX_REQUEST_RECORDS || size > MAX_REQUEST_BYTES) {
             send();
         }
         waiting.add(new Line(number, json, json.length()));
@@ -210,7 +215,7 @@ public final class WriteCommand implements Callable<Integer> {
                             .min()
                             .orElseThrow()
                     - 1;
-            throw explain(failures.get(0));
+            throw explain(failures);
         }
         written += waiting.size();
         waiting.clear();
@@ -262,7 +267,15 @@ public final class WriteCommand implements Callable<Integer> {
     }
 
     /** A record that does not fit its schema refuses its whole request, which names it by its place there. */
-    private RuntimeException explain(Failure cause) {
+    private RuntimeException explain(List<Failure> failures) {
+        Failure cause = failures.get(0);
+        if (cause.problem().status() / 100 == 4 && cause.problem().mayHaveApplied()) {
+            long count = failures.stream().filter(each -> !each.isInnocent()).count();
+            return new CommandFailure(
+                    (count == 1 ? place(written + 1) : "Lines " + (written + 1) + " to " + (written + count))
+                            + " may be stored. The first attempt got no clear answer, and a later one was refused: "
+                            + cause.problem().message());
+        }
         String reason = cause.problem().message().replaceFirst("^Record \\d+, ", "");
         if (cause.problem().code() == SchemaError.NO_SUBJECT.code()
                 && !format.subjects().isEmpty()) {
