@@ -266,7 +266,10 @@ final class RecordPrinter {
         json.append(",\"timestamp_type\":\"")
                 .append(record.timestampType())
                 .append("\",\"headers\":")
-                .append(record.headers().isEmpty() ? "[]" : record.headers());
+                .append(
+                        record.headerData().isNull()
+                                ? "[]"
+                                : record.headerData().string());
         append(json.append(",\"key\":"), record.key());
         append(json.append(",\"value\":"), record.value());
         record.key().decoded().ifPresent(key -> json.append(",\"decoded_key\":").append(key.json()));

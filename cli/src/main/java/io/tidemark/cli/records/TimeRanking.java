@@ -152,7 +152,7 @@ final class TimeRanking {
     }
 
     private static long sizeOf(ReadRecord record) {
-        return BYTES_OF_OBJECTS + record.headers().toString().length() + sizeOf(record.key()) + sizeOf(record.value());
+        return BYTES_OF_OBJECTS + record.headerData().size() + sizeOf(record.key()) + sizeOf(record.value());
     }
 
     private static long sizeOf(Payload payload) {

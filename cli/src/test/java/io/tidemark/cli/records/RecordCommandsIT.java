@@ -126,7 +126,8 @@ class RecordCommandsIT {
     @Exhaustive
     void recordsNeitherActOnATerminalNorBecomeFormulas() {
         Payload awkward = Payload.of(AWKWARD);
-        ReadRecord record = new ReadRecord(0, 0, 0, "CreateTime", awkward, awkward, MissingNode.getInstance());
+        ReadRecord record =
+                new ReadRecord(0, 0, 0, "CreateTime", awkward, awkward, Payload.NONE, MissingNode.getInstance());
         for (RecordPrinter.Format format : RecordPrinter.Format.values()) {
             ByteArrayOutputStream terminal = new ByteArrayOutputStream();
 

@@ -82,6 +82,7 @@ class TimeRankingTest {
                         "CreateTime",
                         payload,
                         payload,
+                        Payload.NONE,
                         MissingNode.getInstance()))
                 .toList();
     }

@@ -26,8 +26,9 @@ public final class TopicRecord {
     private final ReadRecord fields;
     private final Form form;
     private final Optional<Supplier<Cursor>> cursor;
-    /** The program may change this node, and must get it again. */
+    // The program may change these nodes, and must get them again.
     private volatile @Nullable JsonNode value;
+    private volatile @Nullable JsonNode key;
 
     TopicRecord(String topic, ReadRecord fields, Form form, Optional<Supplier<Cursor>> cursor) {
         this.topic = topic;
@@ -143,7 +144,12 @@ public final class TopicRecord {
 
     /** Returns a null node without a key. Else the decoded form if it has a schema, or its text, or its bytes. */
     public JsonNode key() {
-        return decoded(fields.key()).orElseGet(() -> textOrBytes(fields.key()));
+        JsonNode known = key;
+        if (known == null) {
+            known = decoded(fields.key()).orElseGet(() -> textOrBytes(fields.key()));
+            key = known;
+        }
+        return known;
     }
 
     /** Returns the stored key. */

@@ -81,6 +81,16 @@ final class ValuesTest {
     }
 
     @Test
+    void changeOfADecodedKeyIsEncoded() {
+        TopicRecord record = read(SPACED, "'key':{'type':'BINARY','data':'/g=='},'decoded_key':{'data':{'id':1}}");
+        ((ObjectNode) record.key()).put("id", 2);
+
+        api.topic.withKeySubject("k").write(record);
+
+        assertThat(api.last().path("key")).hasToString("{\"subject\":\"k\",\"data\":{\"id\":2}}");
+    }
+
+    @Test
     void whatIsNoDataIsRefused() {
         TopicRecord record = read(SPACED, "");
         for (Object value :

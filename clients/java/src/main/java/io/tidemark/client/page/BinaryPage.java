@@ -1,5 +1,6 @@
 package io.tidemark.client.page;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -7,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,6 +18,8 @@ public final class BinaryPage {
     private static final int TOO_LARGE = 4;
     private static final Set<String> SCHEMA_HEADERS = Set.of("__key_schema_id", "__value_schema_id");
 
+    private static final ObjectNode OF_ABORTED = Page.JSON.createObjectNode().put("aborted", true);
+
     /** A zero, and the id of a schema. */
     private static final int SCHEMA_TAG_BYTES = 5;
 
@@ -26,8 +28,8 @@ public final class BinaryPage {
     private boolean mayHaveSchema;
     private boolean hasTooLarge;
 
-    private BinaryPage(byte[] answer, boolean isRaw) {
-        this.rest = ByteBuffer.wrap(answer);
+    private BinaryPage(ByteBuffer rest, boolean isRaw) {
+        this.rest = rest;
         this.isRaw = isRaw;
     }
 
@@ -36,12 +38,12 @@ public final class BinaryPage {
      * largest ones. So the result is empty if a record may have a schema or is too large, and if the answer is something else.
      */
     public static Optional<Page> parse(byte[] answer) {
-        return new BinaryPage(answer, /* isRaw= */ false).page();
+        return new BinaryPage(ByteBuffer.wrap(answer), /* isRaw= */ false).page();
     }
 
     /** Works like {@link #parse} for a caller that needs nothing decoded. The records share the bytes of the answer. */
     public static Optional<Page> parseRaw(byte[] answer) {
-        return new BinaryPage(answer, /* isRaw= */ true).page();
+        return new BinaryPage(ByteBuffer.wrap(answer), /* isRaw= */ true).page();
     }
 
     private Optional<Page> page() {
@@ -70,7 +72,8 @@ public final class BinaryPage {
                 type,
                 payload(),
                 payload(),
-                others(rest.getInt(), (flags & ABORTED) != 0));
+                headers(),
+                (flags & ABORTED) != 0 ? OF_ABORTED : ReadRecord.NO_OTHERS);
     }
 
     private Payload payload() {
@@ -80,24 +83,41 @@ public final class BinaryPage {
         }
         int start = rest.position();
         if (isRaw) {
-            rest.position(start + length);
-            return Payload.of(ByteBuffer.wrap(rest.array(), start, length));
+            return bytes(start, length);
         }
         mayHaveSchema |= length >= SCHEMA_TAG_BYTES && rest.get(start) == 0;
         String text = text(length);
-        return text.indexOf('\uFFFD') < 0 ? Payload.of(text) : Payload.of(ByteBuffer.wrap(copy(start, length)));
+        return text.indexOf('\uFFFD') < 0 ? Payload.of(text) : bytes(start, length);
     }
 
-    private ObjectNode others(int headers, boolean isAborted) {
-        ObjectNode others = headers == 0 && !isAborted ? ReadRecord.NO_OTHERS : Page.JSON.createObjectNode();
-        for (int i = 0; i < headers; i++) {
-            String name = text(rest.getInt());
-            mayHaveSchema |= SCHEMA_HEADERS.contains(name);
-            int length = rest.getInt();
-            String value = length < 0 ? null : Base64.getEncoder().encodeToString(copy(rest.position(), length));
-            others.withArrayProperty("headers").addObject().put("name", name).put("value", value);
+    private Payload headers() {
+        int start = rest.position();
+        int count = rest.getInt();
+        for (int i = 0; i < count; i++) {
+            int nameLength = rest.getInt();
+            if (nameLength > 0 && rest.get(rest.position()) == '_') {
+                mayHaveSchema |= SCHEMA_HEADERS.contains(text(nameLength));
+            } else {
+                skip(nameLength);
+            }
+            skip(rest.getInt());
         }
-        return isAborted ? others.put("aborted", true) : others;
+        return count <= 0 ? Payload.NONE : bytes(start, rest.position() - start);
+    }
+
+    static ArrayNode headersIn(ByteBuffer binary) {
+        BinaryPage part = new BinaryPage(binary.duplicate(), /* isRaw= */ true);
+        ArrayNode headers = Page.JSON.createArrayNode();
+        for (int left = part.rest.getInt(); left > 0; left--) {
+            ObjectNode header = headers.addObject().put("name", part.payload().shown());
+            Payload value = part.payload();
+            header.put("value", value.isNull() ? null : value.base64());
+        }
+        return headers;
+    }
+
+    private void skip(int length) {
+        rest.position(rest.position() + Math.max(0, length));
     }
 
     private String text(int length) {
@@ -106,8 +126,11 @@ public final class BinaryPage {
         return text;
     }
 
-    private byte[] copy(int start, int length) {
+    private Payload bytes(int start, int length) {
         rest.position(start + length);
-        return Arrays.copyOfRange(rest.array(), start, start + length);
+        return Payload.of(
+                isRaw
+                        ? ByteBuffer.wrap(rest.array(), start, length)
+                        : ByteBuffer.wrap(Arrays.copyOfRange(rest.array(), start, start + length)));
     }
 }

@@ -3,8 +3,8 @@ package io.tidemark.client.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.Payload.Decoded;
 import java.io.IOException;
@@ -18,7 +18,8 @@ import java.util.Optional;
 /**
  * A record in an answer of the API. A tree for each record would take most of the time of a read.
  *
- * @param others the fields that most records lack, such as headers
+ * @param headerData their JSON array or their binary form. As a tree, headers would need ten times the memory.
+ * @param others the fields that most records lack, such as {@code aborted}
  */
 public record ReadRecord(
         int partition,
@@ -27,14 +28,17 @@ public record ReadRecord(
         String timestampType,
         Payload key,
         Payload value,
+        Payload headerData,
         JsonNode others) {
     static final ObjectNode NO_OTHERS = Page.JSON.createObjectNode();
 
     public static ReadRecord of(JsonNode record) {
-        byte[] source = record.toString().getBytes(UTF_8);
-        try (JsonParser json = Page.JSON.createParser(source)) {
-            json.nextToken();
-            return read(json, source);
+        try {
+            byte[] source = Page.JSON.writeValueAsBytes(record);
+            try (JsonParser json = Page.JSON.createParser(source)) {
+                json.nextToken();
+                return read(json, source);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -48,6 +52,7 @@ public record ReadRecord(
         String timestampType = "";
         Payload key = Payload.NONE;
         Payload value = Payload.NONE;
+        Payload headers = Payload.NONE;
         Optional<Decoded> decodedKey = Optional.empty();
         Optional<Decoded> decodedValue = Optional.empty();
         ObjectNode others = null;
@@ -63,10 +68,9 @@ public record ReadRecord(
                 case "decoded_key" -> decodedKey = Optional.of(decoded(json, source));
                 case "decoded_value" -> decodedValue = Optional.of(decoded(json, source));
                 case "headers" -> {
-                    while (json.nextToken() == JsonToken.START_OBJECT) {
-                        others = others == null ? NO_OTHERS.objectNode() : others;
-                        others.withArrayProperty(name).add(json.<JsonNode>readValueAsTree());
-                    }
+                    long start = json.currentTokenLocation().getByteOffset();
+                    String text = textUpToHere(json.skipChildren(), source, start);
+                    headers = text.equals("[]") ? Payload.NONE : Payload.of(text);
                 }
                 default ->
                     others = (others == null ? NO_OTHERS.objectNode() : others).set(name, json.readValueAsTree());
@@ -79,6 +83,7 @@ public record ReadRecord(
                 timestampType,
                 key.with(decodedKey),
                 value.with(decodedValue),
+                headers,
                 others == null ? NO_OTHERS : others);
     }
 
@@ -124,7 +129,14 @@ public record ReadRecord(
 
     /** Returns an array, or a missing node if there are none. */
     public JsonNode headers() {
-        return others.path("headers");
+        try {
+            ByteBuffer binary = headerData.binary();
+            return binary != null
+                    ? BinaryPage.headersIn(binary)
+                    : headerData.isNull() ? MissingNode.getInstance() : Page.JSON.readTree(headerData.string());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the names of the fields that are true, such as {@code aborted} and {@code too_large}. */

@@ -46,7 +46,14 @@ final class ModelledTopic {
 
     static ReadRecord block(int partition, long offset, long timestampMs) {
         return new ReadRecord(
-                partition, offset, timestampMs, "", Payload.NONE, Payload.NONE, MissingNode.getInstance());
+                partition,
+                offset,
+                timestampMs,
+                "",
+                Payload.NONE,
+                Payload.NONE,
+                Payload.NONE,
+                MissingNode.getInstance());
     }
 
     ModelledTopic(int partitions, IntToLongFunction bytes, int maxParallel, boolean mixes) {
