@@ -5506,7 +5506,7 @@ components:
     StatsFields:
       type: [array, "null"]
       maxItems: 10
-      items: {type: string, minLength: 1, maxLength: 200}
+      items: {type: string, minLength: 1, maxLength: 200, description: with at most 20 dots}
     StatsGroup:
       description: What one page has of a group. Merge those with the same `time` and `group` from all pages and splits.
       type: object
@@ -5600,7 +5600,7 @@ components:
           items:
             $ref: "#/components/schemas/StatsGroup"
         too_large:
-          description: only with `stats`; the records that are in no group, because they or their names are too large
+          description: only with `stats`; the records that are in no group, because they or their names are too large, or because their schema cannot decode them
           type: array
           items:
             $ref: "#/components/schemas/LostOffsets"
@@ -5692,7 +5692,7 @@ components:
     Uncompared:
       description: |
         The records that were left out only because `compare` could not read a value as a number or a time; absent if
-        there are none. `stats` also counts a record with a value that it cannot add, and one that is too large. Empty and missing values do not count. Add up the pages of a read: each record counts once.
+        there are none. `stats` also counts a record with a value that it cannot add or look into, and one in `too_large`. Empty and missing values do not count. Add up the pages of a read: each record counts once.
         The answer of a histogram includes the answers before it.
       type: object
       required: [count, example]

@@ -1231,6 +1231,16 @@ class Stats(Case):
         for nothing in None, "":
             self.fails("leave it out", "read", query={"where": nothing})
 
+    def test_characters_of_the_names_and_last_values_that_are_kept_have_a_limit(self):
+        self.create()
+        self.write_json(*(json.dumps({"g": n % 2, "v": "x" * 1400, "name": f"{n % 2}" * 900}) for n in range(6)))
+        self.proxy.fate, self.faults = self.shrink, first()
+        query = {"group_by": ["g"], "last": ["v"], "max_groups": 3}
+
+        self.assertEqual(len(self.do("stats", query=query)["groups"]), 2)
+        self.fails("(?i)more than 2000 characters.*raise max_?groups", "stats", query=query | {"max_groups": 2})
+        self.fails("more than 3000 characters", "stats", query=query | {"group_by": ["name"]})
+
     def test_too_many_groups_a_decimal_comma_and_a_long_name_fail_in_a_later_split(self):
         self.create()
         self.write_json('{"g":1}', '{"g":2}', '{"g":3,"n":"1,200"}', json.dumps({"g": 4, "long": "x" * 1001}))

@@ -68,9 +68,11 @@ interface Part {
 type StatsPage = Page & { groups: Part[]; too_large?: Page["lost"] };
 
 const NUMBER = /^-?\d{1,100}(\.\d{1,100})?$/;
+/** The names and last values may have so many characters for each group that is allowed. */
+const CHARS_PER_GROUP = 1000;
 const LOSSES = [
   ["lost", "were deleted before the read reached them"],
-  ["too_large", "are too large, or have too long a name for a group"],
+  ["too_large", "are too large, cannot be decoded, or have too long a name for a group"],
 ] as const;
 
 /** Is used once. It merges pages in any order. */
@@ -81,6 +83,7 @@ export class StatsRead {
   readonly #options: Question & ReaderOptions;
   readonly #fields: Record<"group_by" | "numbers" | "last", string[]>;
   readonly #groups = new Map<string, Part>();
+  #chars = 0;
   #uncompared = 0;
   #example: { field: string; value: string } | undefined;
 
@@ -164,10 +167,16 @@ export class StatsRead {
     const { maxGroups = 100_000 } = this.#options;
     const key = JSON.stringify([part.time, part.group]);
     const old = this.#groups.get(key);
-    this.#groups.set(key, old ? merged(old, part) : part);
-    if (this.#groups.size > maxGroups) {
+    const group = old ? merged(old, part) : part;
+    this.#groups.set(key, group);
+    this.#chars += charsOf(group) - (old ? charsOf(old) : 0);
+    if (this.#groups.size > maxGroups || this.#chars > CHARS_PER_GROUP * maxGroups) {
+      const excess =
+        this.#groups.size > maxGroups
+          ? `${maxGroups} groups`
+          : `${CHARS_PER_GROUP * maxGroups} characters in the names and last values of the groups`;
       throw new TidemarkError(
-        `There are more than ${maxGroups} groups. Ask for a larger unit of time, fewer fields or fewer records, or raise maxGroups.`,
+        `There are more than ${excess}. Ask for a larger unit of time, fewer fields or fewer records, or raise maxGroups.`,
       );
     }
   }
@@ -186,6 +195,10 @@ export class StatsRead {
       }),
     };
   }
+}
+
+function charsOf({ group, last }: Part): number {
+  return [...group, ...(last?.values ?? [])].reduce((chars, text) => chars + (text?.length ?? 0), 0);
 }
 
 function merged(old: Part, part: Part): Part {

@@ -23,12 +23,14 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _NUMBER = r"-?[0-9]{1,100}(\.[0-9]{1,100})?"
 _LOSSES = {
     "lost": "were deleted before the read reached them",
-    "too_large": "are too large, or have too long a name for a group",
+    "too_large": "are too large, cannot be decoded, or have too long a name for a group",
 }
 # A number has up to 400 digits and an exponent of 400, so no sum is rounded.
 _EXACT_DIGITS = 2000
 # A float has no more digits.
 _AVERAGE_DIGITS = 17
+# The names and last values may have so many characters for each group that is allowed.
+_CHARS_PER_GROUP = 1000
 
 
 class Numbers(NamedTuple):
@@ -73,10 +75,11 @@ class StatsRead:
         from decimal import Context
 
         self._exact, self._rounded = Context(_EXACT_DIGITS), Context(_AVERAGE_DIGITS)
-        self._pages, self._splits = Pages(http, path), Pages(http, path, is_split=True)
+        self._http, self._path, self._pages = http, path, Pages(http, path)
         self._topic, self._query, self._max_groups, self._on_lost = topic, query, max_groups, on_lost
         self._lock = threading.Lock()
         self._groups: dict[tuple[Any, ...], dict[str, Any]] = {}
+        self._chars = 0
         self._uncompared = 0
         self._example: dict[str, str] = {}
 
@@ -102,12 +105,15 @@ class StatsRead:
     def _read_splits(self, tokens: list[str], width: int) -> None:
         from concurrent.futures import ThreadPoolExecutor, as_completed
 
+        splits = [(Pages(self._http, self._path, is_split=True), token) for token in tokens]
         with ThreadPoolExecutor(width, "tidemark-split") as threads:
             try:
-                for split in as_completed([threads.submit(self._read_chain, self._splits, each) for each in tokens]):
+                for split in as_completed([threads.submit(self._read_chain, *each) for each in splits]):
                     split.result()
             finally:
-                self._splits.cancellation.cancel()
+                # The waiting splits go first, so that a thread that becomes free begins none of them.
+                for pages, _ in reversed(splits):
+                    pages.cancellation.cancel()
 
     def _read_chain(self, pages: Pages, token: str | None) -> None:
         while token and (page := pages.fetch(self._query | {"page_token": token}, False)):
@@ -133,12 +139,10 @@ class StatsRead:
 
     def _merge(self, part: dict[str, Any]) -> None:
         key = (part.get("time"), *part["group"])
-        group = self._groups.setdefault(key, {"key": key, "count": 0, "numbers": {}, "last": ((), [])})
-        if len(self._groups) > self._max_groups:
-            raise TidemarkError(
-                f"There are more than {self._max_groups} groups."
-                " Ask for a larger unit of time, fewer fields or fewer records, or raise max_groups."
-            )
+        if key not in self._groups:
+            self._groups[key] = {"key": key, "count": 0, "numbers": {}, "last": ((), [])}
+            self._chars += _chars_of(part["group"])
+        group = self._groups[key]
         group["count"] += part["count"]
         for index, more in enumerate(part["numbers"]):
             if more["count"]:
@@ -148,7 +152,13 @@ class StatsRead:
                 group["numbers"][index] = (count + more["count"], total, min(low, least), max(high, most))
         if last := part.get("last"):
             place = (last["timestamp"], last["partition_id"], last["offset"])
-            group["last"] = max(group["last"], (place, last["values"]))
+            if place > group["last"][0]:
+                self._chars += _chars_of(last["values"]) - _chars_of(group["last"][1])
+                group["last"] = (place, last["values"])
+        if len(self._groups) > self._max_groups:
+            raise _too_many(f"{self._max_groups} groups")
+        if self._chars > (limit := _CHARS_PER_GROUP * self._max_groups):
+            raise _too_many(f"{limit} characters in the names and last values of the groups")
 
     def _order(self, key: tuple[Any, ...]) -> list[tuple[Any, ...]]:
         """Numbers go by their size, then come texts, and last the missing name."""
@@ -167,8 +177,24 @@ class StatsRead:
         last = dict.fromkeys(question["last"]) | dict(
             zip(question["last"], map(json.loads, merged["last"][1]), strict=False)
         )
-        start = None if time is None else _EPOCH + timedelta(milliseconds=time)
+        try:
+            start = None if time is None else _EPOCH + timedelta(milliseconds=time)
+        except OverflowError:
+            raise TidemarkError(
+                f"Some records have the time {time}, which as milliseconds is too late for a datetime."
+                ' Leave them out with end="9999-01-01".'
+            ) from None
         return Group(start, dict(zip(question["group_by"], names, strict=True)), merged["count"], numbers, last)
+
+
+def _chars_of(texts: list[str | None]) -> int:
+    return sum(len(text) for text in texts if text)
+
+
+def _too_many(excess: str) -> TidemarkError:
+    return TidemarkError(
+        f"There are more than {excess}. Ask for a larger unit of time, fewer fields or fewer records, or raise max_groups."
+    )
 
 
 def _is_number(name: str) -> bool:

@@ -102,7 +102,7 @@ export function statsPanel(topic, go) {
       const counted = `${count(all.reduce((sum, group) => sum + group.count, 0), 'committed record')} in ${count(all.length, 'group')}`;
       const problems = [
         page.next_page_token && `Incomplete: ${counted} so far. `,
-        missing > 0 && `Incomplete: ${count(missing, 'offset')} left out, as deleted meanwhile or too large. `,
+        missing > 0 && `Incomplete: ${count(missing, 'offset')} left out, as deleted meanwhile, too large or not decodable. `,
         isHeldBack && 'An open transaction holds back later records. ',
         uncompared && `${count(uncompared.count, 'record')} with a value that could not be added or compared, such as ${quoted(uncompared.example.value)} in ${nameOf(uncompared.example.field)}. `,
       ].filter(Boolean).join('');

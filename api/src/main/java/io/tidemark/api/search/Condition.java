@@ -126,7 +126,10 @@ public record Condition(String path, String operator, String typed) {
 
     /** Returns whether the two are a lower and an upper bound of one field. */
     boolean isOpposite(Condition other) {
-        return other.path.equals(path) && (operator + other.operator).matches("<=?>=?|>=?<=?");
+        return other.path.equals(path)
+                && (operator.startsWith("<")
+                        ? other.operator.startsWith(">")
+                        : operator.startsWith(">") && other.operator.startsWith("<"));
     }
 
     /** Beside JSON, this takes {@code True} and {@code .5}. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.range.Uncompared.Example;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
@@ -21,10 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Finds some fields in each record. They mean what they mean in an {@link EventFilter}. Used by one thread. */
 final class FieldScanner {
     private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08\\x0e-\\x1a]");
+
+    /** A value costs some steps, and one more for each digit of its sum. All these steps take about a second. */
+    private static final int MAX_STEPS_PER_RECORD = 20_000_000;
+
+    private static final int STEPS_PER_VALUE = 10;
 
     /** It remembers up to 6,000 names, and so does not build them for each record. */
     private final JsonFactory parsers = EventFilter.JSON_OF_SEARCH
@@ -43,6 +50,10 @@ final class FieldScanner {
     private final Place value;
     private final Place headers;
     private Bytes part = Bytes.EMPTY;
+    private long steps;
+
+    /** A key or value of the last record in which the fields could not be looked for. */
+    Optional<Example> unread = Optional.empty();
 
     /** A place on the path of a field. It leads to each later place, because one name can have dots. */
     private record Place(List<FieldValue> fields, Map<String, Place> later) {}
@@ -69,12 +80,16 @@ final class FieldScanner {
         return place;
     }
 
-    /** Gives each field the values of this record. Returns false if its JSON is beyond the limits of the parser. */
+    /** Gives each field the values of this record. Returns false if it cannot be decoded, or is beyond a limit. */
     boolean read(StoredRecord record) {
         fields.forEach(FieldValue::clear);
+        unread = Optional.empty();
+        steps = 0;
         for (RecordHeader header : headers.later().isEmpty() ? List.<RecordHeader>of() : record.headers()) {
-            Optional.ofNullable(headers.later().get(header.name()))
-                    .ifPresent(place -> header.value().ifPresent(bytes -> addText(place, bytes)));
+            Place place = headers.later().get(header.name());
+            if (place != null && header.value().isPresent()) {
+                addText(place, Condition.textOf(text(header.value().get())));
+            }
         }
         return read(key, RecordPart.KEY, record) && read(value, RecordPart.VALUE, record);
     }
@@ -84,16 +99,27 @@ final class FieldScanner {
                 || name.of(record).isEmpty()) {
             return true;
         }
-        Optional<Bytes> decoded = decoder.decode(name, record).flatMap(Decoded::json);
+        Optional<Decoded> withSchema = decoder.decode(name, record);
+        Optional<Bytes> decoded = withSchema.flatMap(Decoded::json);
+        // A binary key can begin like the id of a schema by chance. So the whole part still has a name.
+        if (withSchema.isPresent() && decoded.isEmpty() && !root.later().isEmpty()) {
+            noteUnread(root, "(cannot be decoded: " + withSchema.get().error().orElseThrow() + ")");
+            return false;
+        }
         part = decoded.orElse(name.of(record).get());
         try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
             memory.growTo((long) EventFilter.MEMORY_PER_BYTE * part.size());
             // The key 1.10 is a text, although it could be JSON.
             boolean mayBeJson = decoded.isPresent() || (!part.isEmpty() && "{[\" \t\r\n".indexOf(part.at(0)) >= 0);
-            if (!mayBeJson || !scanWhole(root, decoded.isPresent() ? decoder.typeOf(name, record) : ValueType.ANY)) {
+            ValueType type = decoded.isPresent() ? decoder.typeOf(name, record) : ValueType.ANY;
+            JsonToken first = mayBeJson ? scanWhole(root, type) : null;
+            if (first == null) {
                 root.fields().forEach(FieldValue::clear);
                 root.later().values().forEach(place -> place.fields().forEach(FieldValue::clear));
-                addText(root, part);
+                addText(root, text(part));
+            }
+            if ((first == null || first.isScalarValue()) && !root.later().isEmpty()) {
+                noteUnread(root, text(part).strip());
             }
             return true;
         } catch (StreamConstraintsException e) {
@@ -101,26 +127,36 @@ final class FieldScanner {
         }
     }
 
-    /** Returns false if the part is not JSON up to its end. */
-    private boolean scanWhole(Place root, ValueType type) throws StreamConstraintsException {
+    private void noteUnread(Place root, String text) {
+        if (!text.isEmpty() && !text.equals("null")) {
+            unread = Optional.of(new Example(root == key ? "key" : "value", text, "number"));
+        }
+    }
+
+    /** Returns the first token, or null if the part is not JSON up to its end. */
+    private @Nullable JsonToken scanWhole(Place root, ValueType type) throws StreamConstraintsException {
         try (JsonParser json = parsers.createParser(part.toByteArray())) {
-            return json.nextToken() != null
-                    && scan(json, root, type, /* isElement= */ false).nextToken() == null;
+            JsonToken first = json.nextToken();
+            return first != null
+                            && scan(json, root, type, /* isElement= */ false).nextToken() == null
+                    ? first
+                    : null;
         } catch (StreamConstraintsException e) {
             throw e;
         } catch (IOException notJson) {
-            return false;
+            return null;
         }
     }
 
     /** Bytes that are no text get the form that the parameter {@code key} takes. */
-    private static void addText(Place place, Bytes bytes) {
-        for (FieldValue field : place.fields()) {
-            String text = StrictUtf8Codec.decode(bytes.toByteArray())
-                    .filter(plain -> !BINARY.matcher(plain).find())
-                    .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(bytes.toByteArray()));
-            field.add(text, /* isQuoted= */ true, ValueType.ANY);
-        }
+    private static String text(Bytes bytes) {
+        return StrictUtf8Codec.decode(bytes.toByteArray())
+                .filter(plain -> !BINARY.matcher(plain).find())
+                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    }
+
+    private static void addText(Place place, String text) {
+        place.fields().forEach(field -> field.add(text, /* isQuoted= */ true, ValueType.ANY));
     }
 
     /** Reads the current value to its end. A sum takes the elements of an array, and any other field the whole array. */
@@ -146,6 +182,9 @@ final class FieldScanner {
                                 from, (int) json.currentTokenLocation().getByteOffset() + 1 - from)
                         .utf8();
                 field.addSpelled(type.decode(whole).orElse(whole), ValueType.ANY);
+            }
+            if ((steps += STEPS_PER_VALUE + field.total.digits()) > MAX_STEPS_PER_RECORD) {
+                throw new StreamConstraintsException("the fields need too many steps for this record");
             }
         }
         return json;

@@ -1,8 +1,11 @@
 package io.tidemark.api.search;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.range.Uncompared.Example;
 import io.tidemark.schemas.record.ValueType;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +20,8 @@ final class FieldValue {
 
     /** A record whose values have more characters is too large. */
     static final int MAX_CHARS = 100_000;
+
+    static final int MAX_NAME_CHARS = 1_000;
 
     final String path;
     final boolean isSummed;
@@ -116,14 +121,48 @@ final class FieldValue {
         }
     }
 
-    /** Returns the name of the record's group. A number has only one spelling there, but a text stays as it is. */
+    /** Returns the name of the record's group. A text stays as it is, and all else has only one spelling there. */
     @Nullable
     String name() {
         if (values.size() == 1 && values.get(0).isQuoted()) {
             return values.get(0).text();
         }
-        BigDecimal number = values.size() == 1 ? number(values.get(0), ValueType.ANY) : null;
-        return number != null ? text(number) : json().equals("null") ? null : json();
+        String json = json();
+        if ("[{".indexOf(json.charAt(0)) < 0) {
+            return json.equals("null") ? null : nameOfScalar(new Value(json, false));
+        }
+        try (JsonParser parser = EventFilter.JSON_OF_SEARCH.createParser(json)) {
+            parser.nextToken();
+            return nameOf(parser);
+        } catch (IOException nestedTooDeeply) {
+            return json;
+        }
+    }
+
+    private String nameOfScalar(Value value) {
+        BigDecimal number = value.isQuoted() ? null : number(value, ValueType.ANY);
+        return number == null ? value.json() : text(number);
+    }
+
+    /** Returns compact JSON in which objects are sorted. It stops as soon as the name is too long. */
+    private String nameOf(JsonParser json) throws IOException {
+        JsonToken first = json.currentToken();
+        if (first.isScalarValue()) {
+            return nameOfScalar(new Value(json.getText(), first == JsonToken.VALUE_STRING || json.isNaN()));
+        }
+        if (first == JsonToken.FIELD_NAME) {
+            String name = new Value(json.getText(), true).json();
+            json.nextToken();
+            return name + ":" + nameOf(json);
+        }
+        List<String> parts = new ArrayList<>();
+        for (int length = 0; length <= MAX_NAME_CHARS && !json.nextToken().isStructEnd(); ) {
+            parts.add(nameOf(json));
+            length += parts.get(parts.size() - 1).length();
+        }
+        return first == JsonToken.START_ARRAY
+                ? "[" + String.join(",", parts) + "]"
+                : parts.stream().sorted().collect(Collectors.joining(",", "{", "}"));
     }
 
     /** Several values, as of a repeated name or of {@code items.sku}, become an array. */

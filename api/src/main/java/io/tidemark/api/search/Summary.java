@@ -31,15 +31,16 @@ import org.jspecify.annotations.Nullable;
 public final class Summary implements RecordFilter, AutoCloseable {
     private static final int MAX_FIELDS = 10;
     private static final int MAX_FIELD_CHARS = 200;
-    private static final int MAX_NAME_CHARS = 1_000;
+
+    /** The scanner needs memory for each pair of dots. */
+    private static final int MAX_FIELD_DOTS = 20;
 
     /** So much JSON has the memory of the page's records. The rest needs spare {@link WorkMemory}, or the page ends. */
     private static final int STEP_BYTES = 512 << 10;
 
-    /** The most bytes for a group or a part of it, and for a character, in the answer of a function, which escapes JSON. */
+    /** The most bytes for a group or a part of it in the answer of a function, which escapes JSON. */
     private static final int PART_BYTES = 110;
 
-    private static final int CHAR_BYTES = 7;
     private static final int HEAP_PER_BYTE = 4;
 
     private final String id;
@@ -63,7 +64,7 @@ public final class Summary implements RecordFilter, AutoCloseable {
         Last last = Last.NONE;
     }
 
-    private record Last(long timeMs, int partition, long offset, List<String> values, long chars) {
+    private record Last(long timeMs, int partition, long offset, List<String> values, long bytes) {
         static final Last NONE = new Last(Long.MIN_VALUE, 0, 0, List.of(), 0);
     }
 
@@ -91,8 +92,9 @@ public final class Summary implements RecordFilter, AutoCloseable {
         return stats.list(list, MAX_FIELDS).stream()
                 .map(name -> Optional.ofNullable(name.textValue())
                         .filter(text -> !text.isEmpty() && text.length() <= MAX_FIELD_CHARS)
+                        .filter(text -> text.chars().filter(c -> c == '.').count() <= MAX_FIELD_DOTS)
                         .orElseThrow(
-                                () -> stats.invalid(list, "needs names of 1 to " + MAX_FIELD_CHARS + " characters")))
+                                () -> stats.invalid(list, "needs names of 1 to 200 characters, with at most 20 dots")))
                 .map(name -> new FieldValue(name, list.equals("numbers"), mark))
                 .toList();
     }
@@ -114,11 +116,12 @@ public final class Summary implements RecordFilter, AutoCloseable {
 
     @Override
     public Verdict take(int partition, StoredRecord record, Verdict verdict) {
-        unread = Optional.empty();
-        if (verdict != Verdict.YES || !scanner.read(record) || !add(partition, record)) {
+        boolean isRead = verdict == Verdict.YES && scanner.read(record);
+        unread = verdict == Verdict.YES ? scanner.unread : Optional.empty();
+        if (!isRead || !add(partition, record)) {
             tooLarge.add(new LostOffsets(partition, record.offset(), record.offset() + 1));
             sizeBytes += PART_BYTES;
-            unread = Optional.of(new Example("value", "(too large)", "number"));
+            unread = unread.or(() -> Optional.of(new Example("value", "(too large)", "number")));
         }
         long missing = missingBytes();
         spareBytes += missing > 0 && WorkMemory.PROCESS.tryTakeSpare(missing + STEP_BYTES) ? missing + STEP_BYTES : 0;
@@ -133,14 +136,13 @@ public final class Summary implements RecordFilter, AutoCloseable {
     private boolean add(int partition, StoredRecord record) {
         @Nullable Object[] key = new Object[names.size() + 1];
         key[0] = units.isEmpty() || record.timestampMs() < 0 ? null : unitOf(record.timestampMs());
-        int nameChars = 0;
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i).name();
-            if (names.get(i).chars > FieldValue.MAX_CHARS || (name != null && name.length() > MAX_NAME_CHARS)) {
+            if (names.get(i).chars > FieldValue.MAX_CHARS
+                    || (name != null && name.length() > FieldValue.MAX_NAME_CHARS)) {
                 return false;
             }
             key[i + 1] = name;
-            nameChars += 2 + (name == null ? 0 : name.length());
         }
         long lastChars = lasts.isEmpty()
                 ? 0
@@ -151,7 +153,8 @@ public final class Summary implements RecordFilter, AutoCloseable {
         Group group = groups.computeIfAbsent(Arrays.asList(key), any -> new Group());
         sizeBytes += group.count++ > 0
                 ? 0
-                : CHAR_BYTES * nameChars + PART_BYTES * (numbers.size() + (lasts.isEmpty() ? 1 : 2));
+                : bytesOf(Arrays.asList(key).subList(1, key.length))
+                        + PART_BYTES * (numbers.size() + (lasts.isEmpty() ? 1 : 2));
         for (int i = 0; i < numbers.size(); i++) {
             Total before = group.totals[i];
             group.totals[i] = before.plus(numbers.get(i).total);
@@ -161,12 +164,26 @@ public final class Summary implements RecordFilter, AutoCloseable {
             unread = unread.isEmpty() || other.filter(Example::needsDecimalMark).isPresent() ? other : unread;
         }
         if (!lasts.isEmpty() && record.timestampMs() >= group.last.timeMs()) {
-            // These values are JSON in a text, so they are escaped once more.
-            sizeBytes += 2 * CHAR_BYTES * (lastChars - group.last.chars());
             List<String> values = lasts.stream().map(FieldValue::json).toList();
-            group.last = new Last(record.timestampMs(), partition, record.offset(), values, lastChars);
+            sizeBytes -= group.last.bytes();
+            group.last = new Last(record.timestampMs(), partition, record.offset(), values, bytesOf(values));
+            sizeBytes += group.last.bytes();
         }
         return true;
+    }
+
+    /** Returns the most bytes of these texts as strings in JSON that a function escapes once more. */
+    private static long bytesOf(List<? extends @Nullable Object> texts) {
+        long bytes = 0;
+        for (Object each : texts) {
+            String text = String.valueOf(each);
+            bytes += 5;
+            for (int i = 0; i < text.length(); i++) {
+                char c = text.charAt(i);
+                bytes += c < ' ' || Character.isSurrogate(c) ? 7 : c == '"' || c == '\\' ? 4 : c < 128 ? 1 : 3;
+            }
+        }
+        return bytes;
     }
 
     private Long unitOf(long timeMs) {

@@ -1,10 +1,12 @@
 package io.tidemark.api.suite;
 
 import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.record.BatchWriter;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parameter {@code stats} of a read. In JSON, ' stands for ". */
 abstract class StatsTest {
@@ -78,9 +81,12 @@ abstract class StatsTest {
         {'a':{'n':''}}                      | ``        | ``    | 0
         {'a':{'n':null}}                    |           | ``    | 0
         {'n':1,'b':{'a':{'n':1}}}           |           | ``    | 0
-        {'a':{'n':1}} and more              |           | ``    | 0
-        {'a':{'n':1},'b':                   |           | ``    | 0
-        a.n=1                               |           | ``    | 0
+        {'a':{'n':1}} and more              |           | ``    | 1
+        {'a':{'n':1},'b':                   |           | ``    | 1
+        a.n=1                               |           | ``    | 1
+        '{\\'a\\':{\\'n\\':1}}'             |           | ``    | 1
+        null                                |           | ``    | 0
+        ` `                                 |           | ``    | 0
         """)
     void fieldGivesANameAndNumbers(String value, String name, String sum, int uncompared) {
         append(value);
@@ -103,6 +109,93 @@ abstract class StatsTest {
                     [{'group':['7','7'],'count':3,'numbers':[{'count':3,'sum':'21','min':'7','max':'7'},\
                     {'count':3,'sum':'21','min':'7','max':'7'}]}]\
                     """));
+    }
+
+    @Test
+    void valueWithoutFieldsIsCountedAndNamedOnlyIfTheQuestionLooksIntoIt() {
+        Bytes latin1 = Bytes.wrap(json("{'n':7,'city':'Zürich'}").getBytes(ISO_8859_1));
+        Bytes unknownSchema = Bytes.wrap(new byte[] {0, 0, 0, 0, 9, 14});
+        append("{'n':7,", "{'n':5}");
+        append(Stream.of(latin1, unknownSchema)
+                .map(value -> new NewRecord(1, Optional.empty(), Optional.of(value), List.of())));
+
+        JsonNode page = ask("'stats':{'numbers':['n']}");
+
+        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo("5");
+        assertThat(page.at("/uncompared/count").asInt()).isEqualTo(3);
+        assertThat(page.at("/uncompared/example/value").asText()).isEqualTo(json("{'n':7,"));
+        assertThat(ask("'stats':{'group_by':['n']}").at("/uncompared/count").asInt())
+                .isEqualTo(3);
+        assertThat(ask("'stats':{'group_by':['value']}").has("uncompared")).isFalse();
+    }
+
+    @Test
+    void recordThatItsSchemaCannotDecodeIsInNoGroupAndNamed() {
+        String schema = json("{'type':'record','name':'A','fields':[{'name':'n','type':'long'}]}");
+        api.post(
+                TOPIC + "/records",
+                json("{'partition_id':0,'value':{'type':'AVRO','data':{'n':5},'schema':") + TextNode.valueOf(schema)
+                        + "}}");
+        Bytes cutOff = Bytes.wrap(new byte[] {0, 0, 0, 0, 1, -1});
+        append(Stream.of(new NewRecord(1, Optional.of(cutOff), Optional.of(cutOff), List.of())));
+
+        JsonNode page = ask("'stats':{'numbers':['n']}");
+
+        assertThat(page.path("groups").findValuesAsText("count")).containsExactly("1", "1");
+        assertThat(page.path("too_large").findValuesAsText("from_offset")).containsExactly("1");
+        assertThat(page.at("/uncompared/example/value").asText()).startsWith("(cannot be decoded: ");
+        assertThat(ask("'stats':{'group_by':['key']}").toString()).contains("base64:AAAAAAH/");
+    }
+
+    @Test
+    void spellingsOfAnArrayOrObjectAreOneGroup() {
+        append(
+                "{'g':['ü',7,{'a':null,'b':NaN}]}",
+                "{'g': ['\\u00fc', 7.0, {'b': NaN, 'a': null}]}",
+                "{'g':[\n" + " ".repeat(1_000) + "'ü',70e-1,{'a':null,'b':NaN}]}",
+                "{'g':'ü','g':7.00,'g':{'a':null, 'b':NaN}}");
+
+        assertThat(ask("'stats':{'group_by':['g']}").path("groups").valueStream())
+                .map(group -> group.at("/group/0").asText() + " " + group.path("count"))
+                .containsExactly(json("['ü',7,{'a':null,'b':'NaN'}] 4"));
+    }
+
+    @Test
+    void headerInQuotesMeansWhatItMeansInACondition() {
+        append(Stream.of(new NewRecord(1, Optional.empty(), Optional.empty(), List.of(header("n", json("'12'"))))));
+
+        JsonNode page = ask("'where':'headers.n=12','stats':{'group_by':['headers.n'],'numbers':['headers.n']}");
+
+        assertThat(page.at("/groups/0/group/0").asText()).isEqualTo("12");
+        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo("12");
+    }
+
+    @Test
+    void recordWhoseNumbersNeedTooMuchTimeIsTooLarge() {
+        append("{'a':[" + "1e400,1e-400,".repeat(10_000) + "1]}", "{'a':[" + "1,".repeat(99_999) + "1]}");
+
+        JsonNode page = ask("'stats':{'numbers':[" + "'a',".repeat(9) + "'a']}");
+
+        assertThat(page.path("too_large").findValuesAsText("from_offset")).containsExactly("0");
+        assertThat(page.at("/groups/0/numbers/9/sum").asText()).isEqualTo("100000");
+    }
+
+    @Test
+    void lastValuesOfPlainTextFillTheirPage() {
+        append(IntStream.range(0, 3_000).mapToObj(i -> record(i, "k" + i, "{'t':'" + "x".repeat(300) + "'}")));
+
+        assertThat(pages("'stats':{'group_by':['key'],'last':['value']}")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "\\u0001", "\\'", "\\\\", "€", "😀", "\\ud83d"})
+    void groupsStayWithinMaxBytesAlsoIfAFunctionEscapesThem(String character) {
+        append(IntStream.range(0, 400).mapToObj(i -> record(i, "k", "{'g':'" + i + character.repeat(200) + "'}")));
+
+        String page = send("'max_bytes':100000,'stats':{'group_by':['g'],'last':['g']}")
+                .text();
+
+        assertThat(TextNode.valueOf(page).toString().getBytes(UTF_8).length).isBetween(45_000, 106_000);
     }
 
     @Test
@@ -220,7 +313,7 @@ abstract class StatsTest {
 
     @Test
     void pageEndsEarlyIfNoMemoryIsSpare() {
-        append(IntStream.range(0, 10_000).mapToObj(i -> record(i, "k" + i, "{}")));
+        append(IntStream.range(0, 15_000).mapToObj(i -> record(i, "k" + i, "{}")));
         String question = "'stats':{'group_by':['key']}";
         assertThat(pages(question)).hasSize(1);
         long spare = WorkMemory.PROCESS.spareBytes();
@@ -228,7 +321,7 @@ abstract class StatsTest {
         try {
             assertThat(pages(question).stream().map(page -> page.path("groups").size()))
                     .hasSize(4)
-                    .allMatch(size -> size < 3_500);
+                    .allMatch(size -> size < 4_600);
         } finally {
             WorkMemory.PROCESS.releaseSpare(spare);
         }
@@ -264,6 +357,7 @@ abstract class StatsTest {
         'stats':{'by':'day','zone':'Mars'}      | zone is not known
         'stats':{'group_by':'a'}                | group_by is not an array
         'stats':{'numbers':['']}                | needs names of 1 to 200 characters
+        'stats':{'last':['a.....................z']} | at most 20 dots
         'stats':{'last':[1,2,3,4,5,6,7,8,9,10,11]} | the limit is 10
         'stats':{},'limit':5                    | leave out follow, max_wait_ms and limit
         'stats':{},'follow':true                | leave out follow

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -88,14 +89,14 @@ public final class Listing {
         rows.forEach(row -> cells.add(columns.stream()
                 .map(name -> Terminal.safe(row.path(name).asText("")))
                 .toList()));
-        return aligned(cells);
+        return aligned(cells).toList();
     }
 
-    /** Returns a line for each row of cells. */
-    public static List<String> aligned(List<List<String>> cells) {
+    /** Returns a line for each row of cells. A cell of more than 200 characters widens only its own line. */
+    public static Stream<String> aligned(List<List<String>> cells) {
         int[] widths = IntStream.range(0, cells.get(0).size())
                 .map(i -> cells.stream()
-                        .mapToInt(row -> row.get(i).length())
+                        .mapToInt(row -> Math.min(200, row.get(i).length()))
                         .max()
                         .orElseThrow())
                 .toArray();
@@ -103,7 +104,6 @@ public final class Listing {
                 .map(row -> IntStream.range(0, widths.length)
                         .mapToObj(i -> padded(row.get(i), widths[i]))
                         .collect(Collectors.joining("  "))
-                        .stripTrailing())
-                .toList();
+                        .stripTrailing());
     }
 }

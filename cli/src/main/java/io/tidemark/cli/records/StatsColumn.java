@@ -113,8 +113,7 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
         Stream<String> lines = switch (format) {
             case TABLE ->
                 Listing.aligned(
-                        rows.map(row -> row.map(Terminal::safe).toList()).toList())
-                        .stream();
+                        rows.map(row -> row.map(Terminal::safe).toList()).toList());
             case CSV ->
                 rows.map(row ->
                         CSVFormat.RFC4180.format(row.map(RecordPrinter::cell).toArray()));

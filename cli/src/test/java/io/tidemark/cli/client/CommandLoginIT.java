@@ -123,6 +123,16 @@ class CommandLoginIT {
     }
 
     @Test
+    void statsNeedsALoginWithTheRightToRead() throws IOException {
+        secure.addUser("analyst");
+        secure.allow("analyst", AclOperation.READ, ResourceType.TOPIC, "orders");
+        runAs(ADMIN, "write orders {\"n\":2.5}");
+
+        assertThat(runAs("analyst", "stats orders --where n>0 --sum n")).isEqualTo("{\"sum_n\":2.5}\n");
+        assertThat(runAs("alice", "stats orders")).contains("lacks the permission READ");
+    }
+
+    @Test
     void deniedTopicGetsOnlyANameThatTheUserMaySee() {
         ApiClient alice = connect("TIDEMARK_USER", "alice", "TIDEMARK_PASSWORD", SecureServer.passwordOf("alice"));
 

@@ -106,6 +106,23 @@ class StatsCommandIT {
     }
 
     @Test
+    void averageIsRoundedToTheEvenDigitAsInPython() {
+        create("ties", "{'n':0.12345678901234565}", "{'n':0.2}");
+
+        assertThat(stats("ties --avg n").out()).isEqualTo("{\"avg_n\":0.16172839450617282}\n");
+    }
+
+    @Test
+    void groupsWithTooManyCharactersAreRefusedAndALongCellDoesNotWidenEachRow() {
+        String text = "x".repeat(1_900);
+        create("states", "{'g':1,'v':'" + text + "'}", "{'g':2,'v':'" + text + "'}", "{'g':3}");
+        String question = "states --group-by g --last v --count --format table --max-groups ";
+
+        assertThat(stats(question + 3).err()).contains("more than 3000 characters", "or raise --max-groups.");
+        assertThat(stats(question + 4).out().lines().map(String::length)).containsExactly(210, 1_906, 1_906, 206);
+    }
+
+    @Test
     void sumOfAnAmountWithACommaNeedsTheMark() {
         create("amounts", "{'n':'n/a'}", "{'n':'1,200'}", "{'n':5}");
 

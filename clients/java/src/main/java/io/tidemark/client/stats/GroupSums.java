@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the pages have of one group. */
@@ -70,6 +71,15 @@ final class GroupSums implements Group {
                         max.max(old.max()));
             }
         }
+    }
+
+    /** Returns the characters of its names and last values. */
+    long chars() {
+        return Stream.concat(
+                        Arrays.stream(names).map(Name::text),
+                        last.path("values").valueStream().map(JsonNode::asText))
+                .mapToLong(text -> text == null ? 0 : text.length())
+                .sum();
     }
 
     private static BigDecimal decimal(JsonNode text) {

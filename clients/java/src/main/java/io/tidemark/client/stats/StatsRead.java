@@ -19,6 +19,9 @@ public final class StatsRead {
     private static final long MEMORY_BYTES =
             Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
 
+    /** The names and last values may have so many characters for each group that is allowed. */
+    private static final long CHARS_PER_GROUP = 1_000;
+
     private final Cluster api;
     private final String path;
     private final Caller caller;
@@ -27,6 +30,7 @@ public final class StatsRead {
 
     // guarded by this
     private final Map<List<JsonNode>, GroupSums> groups = new HashMap<>();
+    private long chars;
     private long uncompared;
     private JsonNode example = MissingNode.getInstance();
 
@@ -54,7 +58,7 @@ public final class StatsRead {
     /** @param forChain fetches the pages after the first */
     public Stats read(Cluster forChain, int maxParallel, Consumer<Progress> onProgress) {
         if (!request.path("stats").has("by") && request.at("/stats/group_by").isEmpty()) {
-            groupOf(request.objectNode().set("group", request.arrayNode()));
+            merge(request.objectNode().set("group", request.arrayNode()));
         }
         Page first = add(api.read(path, Map.of(), request));
         // Each answer gets room for more groups than the first has, because a page that ends early has read ahead in
@@ -91,8 +95,9 @@ public final class StatsRead {
         example = uncompared == 0 ? fields.at("/uncompared/example") : example;
         uncompared += fields.at("/uncompared/count").asLong();
         fields.path("lost").forEach(lost -> lose(lost, "were deleted before the read reached them"));
-        fields.path("too_large").forEach(lost -> lose(lost, "are too large, or have too long a name for a group"));
-        fields.path("groups").forEach(part -> groupOf(part).add(part));
+        fields.path("too_large")
+                .forEach(lost -> lose(lost, "are too large, cannot be decoded, or have too long a name for a group"));
+        fields.path("groups").forEach(this::merge);
         fields.remove(List.of("groups", "too_large"));
         return page;
     }
@@ -103,14 +108,20 @@ public final class StatsRead {
         caller.lost(lost.path("partition_id").asInt(), from, to, reason);
     }
 
-    private synchronized GroupSums groupOf(JsonNode part) {
+    private synchronized void merge(JsonNode part) {
+        int known = groups.size();
         GroupSums group = groups.computeIfAbsent(
                 List.of(part.path("time"), part.path("group")), any -> new GroupSums(request.path("stats"), part));
-        if (groups.size() > maxGroups) {
-            throw caller.tooManyGroups("There are more than " + maxGroups
-                    + " groups. Ask for a larger unit of time, fewer" + " fields or fewer records, or raise ");
+        chars -= groups.size() > known ? 0 : group.chars();
+        group.add(part);
+        chars += group.chars();
+        if (groups.size() > maxGroups || chars > CHARS_PER_GROUP * maxGroups) {
+            String excess = groups.size() > maxGroups
+                    ? maxGroups + " groups"
+                    : CHARS_PER_GROUP * maxGroups + " characters in the names and last values of the groups";
+            throw caller.tooManyGroups("There are more than " + excess
+                    + ". Ask for a larger unit of time, fewer fields or fewer records, or raise ");
         }
-        return group;
     }
 
     private synchronized Stats answer(Map<Integer, Long> heldBack) {
