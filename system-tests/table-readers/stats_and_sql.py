@@ -2,7 +2,7 @@
 
 The records are late, repeat their times, and cross changes of the clocks. A proxy makes pages and splits tiny, and loses answers.
 
-usage: stats_and_sql.py HTTP_URL [SEED [QUESTIONS]]
+usage: stats_and_sql.py HTTP_URL [SEED [QUESTIONS [RECORDS]]]
 """
 
 import json
@@ -25,7 +25,7 @@ from proxy import GATEWAY_TIMEOUT, PASS, Proxy
 URL = sys.argv[1]
 SEED = int(sys.argv[2]) if len(sys.argv) > 2 else random.randrange(10**6)
 QUESTIONS = int(sys.argv[3]) if len(sys.argv) > 3 else 20
-RECORDS = 1500
+RECORDS = int(sys.argv[4]) if len(sys.argv) > 4 else 1500
 TOPIC = f"stats-{SEED}"
 chance, fates = random.Random(SEED), random.Random(SEED)
 
