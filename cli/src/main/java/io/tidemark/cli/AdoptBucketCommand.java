@@ -5,6 +5,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.layout.TableIdItem;
+import io.tidemark.repair.LogRepair;
 import io.tidemark.repair.LogSwitch;
 import io.tidemark.repair.TableRestore;
 import io.tidemark.server.ItemAndObjectStores;
@@ -16,7 +17,6 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsStores;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -74,12 +74,20 @@ final class AdoptBucketCommand implements Callable<Integer> {
             stores.checkLayout(environment);
             Optional<String> owner = log.ownership().otherOwnerName();
             try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
+                Optional<ItemStore> named = Optional.ofNullable(old).map(AwsStores::items);
+                Optional<String> itsBucket = named.flatMap(TableIdItem::readBucket);
+                boolean isCopy = itsBucket.isPresent()
+                        && !itsBucket.equals(stores.objects().bucketName());
+                Optional<ItemStore> replaced = named.filter(any -> !isCopy);
                 if (!log.ownership().isOwner()) {
-                    requireObjects(log, stores, text, owner.filter(name -> old != null));
-                    confirmation.require(() -> "Switch to the table " + text.table() + ", and drop what it lacks?");
+                    requireObjects(log, stores, text, replaced);
+                    confirm(text.table(), replaced.flatMap(ItemStore::tableName), itsBucket.isPresent());
                 }
-                if (adopt(log, Optional.ofNullable(old).map(AwsStores::items))) {
+                if (adopt(log, replaced)) {
                     out.println("The table " + owner.orElseThrow() + " is retired.");
+                } else if (isCopy) {
+                    out.println("The table " + owner.orElseThrow() + " uses the bucket " + itsBucket.orElseThrow()
+                            + ", so it stays in service.");
                 }
             }
             out.println("The bucket now belongs to the table " + text.table() + ".");
@@ -103,16 +111,31 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
-    private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<String> old) {
+    private void confirm(String table, Optional<String> old, boolean knowsItsBucket) {
+        String question = "Switch to the table " + table + ", and drop what it lacks?";
+        String risk = old.map(name -> "The table " + name + " will refuse all requests. ")
+                .orElse("");
+        if (old.isEmpty() || knowsItsBucket) {
+            confirmation.require(() -> risk + question);
+        } else {
+            confirmation.requireConsent(
+                    risk
+                            + "That is wrong if this bucket is only a copy of its bucket, which shows once maintenance of this release has run there.",
+                    question);
+        }
+    }
+
+    private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
         if (log.lacksObjects()) {
-            if (force && !log.ownership().hasEverOwned()) {
-                // A repair refuses a table whose id the bucket does not know.
-                stores.items().delete(TableIdItem.KEY, List.of());
-            }
-            String repair = old.flatMap(name -> TableRestore.ofNewTable(text.table(), name, "restored"))
+            String repair = log.ownership().readAllMarks().stream()
+                    .filter(any -> old.isPresent())
+                    .flatMap(mark -> TableRestore.ofNewTable(text.table(), mark.tableName(), "restored").stream())
+                    .findFirst()
                     .map(restore -> text.tidemark(
                             "restore", restore.table(), "--time", restore.time().toString()))
-                    .or(() -> old.map(name -> text.tidemark("repair", text.table(), "--from-table", name)))
+                    .or(() -> old.filter(table -> LogRepair.haveSameHistory(stores.objects(), stores.items(), table))
+                            .flatMap(ItemStore::tableName)
+                            .map(name -> text.tidemark("repair", text.table(), "--from-table", name)))
                     .orElseGet(() -> text.tidemark("repair", text.table()));
             throw new CommandFailure(
                     "the table " + text.table() + " refers to missing objects. Check the name of the bucket."

@@ -58,7 +58,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     private void repair(ItemAndObjectStores restored, boolean givesUp, Confirmation confirmation) {
         Optional<ItemStore> old = Optional.of(live.items())
                 .filter(items -> LogRepair.haveSameHistory(restored.objects(), restored.items(), items));
-        LogRepair repair = new LogRepair(restored.objects(), restored.items(), old, environment);
+        LogRepair repair = new LogRepair(restored.objects(), restored.items(), old, false, environment);
         LogRepair.Survey survey;
         try (Progress line = text.progress()) {
             survey = repair.survey(topic -> line.show(() -> "reading " + topic + " ..."));

@@ -71,6 +71,9 @@ final class RepairCommand implements Callable<Integer> {
     @Option(names = "--give-up", description = "accept the loss of the records that cannot be read anywhere")
     boolean givesUp;
 
+    @Option(names = "--force", description = "also if nothing shows that the bucket has belonged to the table")
+    boolean force;
+
     private final RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
 
     @Override
@@ -100,7 +103,7 @@ final class RepairCommand implements Callable<Integer> {
         // A directory keeps each of its bytes until the user has agreed.
         try (ItemAndObjectStores stores = ItemAndObjectStores.openReadOnly(location, environment);
                 Progress line = new Progress(spec.commandLine().getErr())) {
-            survey = new LogRepair(stores.objects(), stores.items(), old, environment)
+            survey = new LogRepair(stores.objects(), stores.items(), old, force, environment)
                     .survey(topic -> line.show(() -> "reading " + topic + " ..."));
             damagedFiles = stores.findDamage();
             owner = new BucketOwnership(stores.objects(), stores.items()).otherOwnerName();
@@ -151,7 +154,7 @@ final class RepairCommand implements Callable<Integer> {
 
     private void repair(ItemAndObjectStores stores, Optional<ItemStore> old, List<RepairPlan> plans, Instant start) {
         PrintWriter out = spec.commandLine().getOut();
-        LogRepair repair = new LogRepair(stores.objects(), stores.items(), old, environment);
+        LogRepair repair = new LogRepair(stores.objects(), stores.items(), old, force, environment);
         for (RepairPlan plan : plans) {
             repair.repair(plan);
             out.println("repaired  " + RepairText.nameOf(plan));

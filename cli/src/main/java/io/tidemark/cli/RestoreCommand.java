@@ -159,8 +159,14 @@ final class RestoreCommand implements Callable<Integer> {
             require(
                     Files.notExists(directory.path()) || !Files.isSameFile(from, directory.path()),
                     "--from must be another directory than --data");
-            Optional<Path> replaced = DirectoryRestore.run(directory.path(), from, environment.clock(), this::prepare);
+            List<String> effects = new ArrayList<>();
+            Optional<Path> replaced = DirectoryRestore.run(
+                    directory.path(),
+                    from,
+                    environment.clock(),
+                    (copy, old) -> effects.addAll(describe(prepare(copy, old))));
             out.println("Restored " + directory.path() + " from " + from + ".");
+            effects.forEach(out::println);
             replaced.ifPresent(old -> out.println(
                     "The earlier data is in " + old + ". No erasure reaches it, so delete it when you are sure."));
         } catch (ParameterException | CommandFailure e) {
@@ -170,14 +176,27 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private void prepare(Path copy, Optional<ItemStore> old) {
+    private static List<String> describe(LogSwitch.Outcome outcome) {
+        return List.of(
+                outcome.dropped()
+                        .map(count -> "Dropped " + RepairText.count(count, "record")
+                                + " that the backup lacks, counted by offsets.")
+                        .orElse("The earlier data is missing or damaged, so the dropped records cannot be counted."),
+                "Users, passwords and ACLs are those of the " + (outcome.hasOldUsers() ? "earlier data." : "backup."),
+                outcome.jumpedPartitions() == 0
+                        ? "No offsets have jumped: each partition goes on at or just above its old end."
+                        : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
+                                + " whose old end is unknown.");
+    }
+
+    private LogSwitch.Outcome prepare(Path copy, Optional<ItemStore> old) {
         try (ItemAndObjectStores stores = ItemAndObjectStores.open(new StorageBackend.Directory(copy), environment)) {
             LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
             if (log.lacksObjects()) {
                 throw new CommandFailure(
                         "not restored: the backup lacks objects. Run `tidemark repair --data` on a copy of it.");
             }
-            log.follow(old);
+            return log.follow(old);
         } catch (StartupException e) {
             throw new CommandFailure("not restored: the copy of the backup cannot be opened: " + e.getMessage());
         }

@@ -105,22 +105,29 @@ class RepairCommandIT {
     void adoptionAfterTheRepairAsksOnATerminal() {
         run("repair", "--yes", "--from-table=" + live.table(), "--give-up");
 
-        assertThat(adoptOnTerminal("n\n").status()).isEqualTo(1);
+        CommandResult declined = adoptOnTerminal("n\n");
+        assertThat(declined.status()).isEqualTo(1);
+        assertThat(declined.err()).contains("The table " + live.table() + " will refuse all requests");
         assertThat(adoptOnTerminal("y\n").out())
                 .contains(live.table() + " is retired", "belongs to the table " + restored.table());
     }
 
     @Test
-    void bucketWithoutAMarkIsRepairedAfterAForcedAdoption() {
+    void bucketWithoutAMarkIsRepairedOnlyByForceAndARefusedAdoptionChangesNothing() {
         String empty = "--bucket=" + restored.bucket();
         String[] table = {"--endpoint=" + live.endpoint().orElseThrow(), "--table=" + restored.table(), empty, "--yes"};
         Function<String, String[]> with =
                 option -> Stream.concat(Stream.of(table), Stream.of(option)).toArray(String[]::new);
 
-        assertThat(CommandResult.of("repair", with.apply("--give-up")).err()).contains("adopt-bucket --force");
+        Map<ItemKey, Item> before = AwsTestEndpoint.scan(restored);
+
         assertThat(CommandResult.of("adopt-bucket", with.apply("--force")).err())
                 .contains("tidemark repair");
-        assertThat(CommandResult.of("repair", with.apply("--give-up")).status()).isZero();
+        assertThat(AwsTestEndpoint.scan(restored)).isEqualTo(before);
+        assertThat(CommandResult.of("repair", with.apply("--give-up")).err()).contains("add --force");
+        String[] forced = Stream.concat(Stream.of(table), Stream.of("--give-up", "--force"))
+                .toArray(String[]::new);
+        assertThat(CommandResult.of("repair", forced).status()).isZero();
         assertThat(CommandResult.of("adopt-bucket", table).status()).isZero();
     }
 

@@ -69,7 +69,7 @@ final class RepairTextTest {
     }
 
     private static String textOf(SweepEnvironment log) {
-        LogRepair repair = new LogRepair(log.objects(), log.items(), Optional.empty(), log.environment());
+        LogRepair repair = new LogRepair(log.objects(), log.items(), Optional.empty(), false, log.environment());
         return RepairText.of(repair.survey(name -> {}), Optional.empty());
     }
 }

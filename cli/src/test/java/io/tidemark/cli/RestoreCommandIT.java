@@ -7,6 +7,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.TableIdItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -43,6 +44,7 @@ import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -62,6 +64,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -490,6 +494,87 @@ class RestoreCommandIT {
     }
 
     @Test
+    void serverOnTheOldTableCommitsNoOffsetsOfAGroup() throws Exception {
+        writeToBothPartitions();
+        String restored = copyTable("restored", TIME);
+        org.apache.kafka.common.TopicPartition first = new org.apache.kafka.common.TopicPartition("orders", 0);
+        try (LocalServer forgotten = LocalServer.start(
+                        optionsFor(live.table()).withAdvertised(InetSocketAddress.createUnresolved("127.0.0.1", 0)));
+                KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+                        Map.of(
+                                "bootstrap.servers",
+                                forgotten.kafkaAddress(),
+                                "group.id",
+                                "g",
+                                "enable.auto.commit",
+                                "false"),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
+            consumer.commitSync(Map.of(first, new OffsetAndMetadata(1)));
+
+            assertThat(run("adopt-bucket", restored).status()).isZero();
+
+            assertThatThrownBy(
+                            () -> consumer.commitSync(Map.of(first, new OffsetAndMetadata(2)), Duration.ofSeconds(3)))
+                    .isInstanceOf(KafkaException.class);
+        }
+    }
+
+    @Test
+    void drillOnACopyOfTheBucketLeavesTheLiveTableAlone() {
+        writeToBothPartitions();
+        String drill = copyTable("restored", TIME);
+        String copy = "--bucket=" + copyBucket();
+        String endpoint = "--endpoint=" + live.endpoint().orElseThrow();
+        assertThat(CommandResult.of("restore", endpoint, "--table=" + live.table(), copy, AT_TIME)
+                        .status())
+                .isZero();
+        Map<ItemKey, Item> before = AwsTestEndpoint.scan(live);
+
+        CommandResult adopted =
+                CommandResult.of("adopt-bucket", endpoint, "--table=" + drill, copy, "--yes", "--force");
+
+        assertThat(AwsTestEndpoint.scan(live)).isEqualTo(before);
+        assertThat(adopted.out())
+                .contains(live.table() + " uses the bucket " + live.bucket(), "belongs to the table " + drill)
+                .doesNotContain("is retired");
+    }
+
+    @Test
+    void scriptNeedsConsentToRetireATableWhoseBucketIsUnknown() {
+        writeToBothPartitions();
+        // Release 0.11.0 writes the item like this.
+        stores.items()
+                .put(
+                        TableIdItem.KEY,
+                        TableIdItem.encode(TableIdItem.read(stores.items()).orElseThrow()),
+                        List.of());
+        String restored = copyTable("restored", TIME);
+        Map<ItemKey, Item> before = AwsTestEndpoint.scan(live);
+
+        assertThat(run("adopt-bucket", restored).err()).contains(live.table() + " will refuse", "a copy", "--yes");
+        assertThat(AwsTestEndpoint.scan(live)).isEqualTo(before);
+
+        env.runDue(StoreInterceptor.NONE);
+        assertThat(run("adopt-bucket", restored).out()).contains(live.table() + " is retired");
+    }
+
+    private String copyBucket() {
+        AwsSettings copy = AwsTestEndpoint.newStores();
+        try (AwsStores target = AwsTestEndpoint.open(copy)) {
+            stores.objects()
+                    .list("", "", 1_000)
+                    .forEach(object -> target.objects()
+                            .putIfAbsent(
+                                    object.key(),
+                                    stores.objects()
+                                            .get(object.key(), 0, 1 << 24)
+                                            .orElseThrow()));
+        }
+        return copy.bucket();
+    }
+
+    @Test
     void adoptionAfterThePauseChangesNothingAndPrintsTheRestoreThatRepairs() {
         writeToBothPartitions();
         String restored = copyTable("restored", TIME);
@@ -521,12 +606,16 @@ class RestoreCommandIT {
     }
 
     private LocalServer serverOn(String table) throws StartupException {
-        return LocalServer.start(ServerOptions.DEFAULT
+        return LocalServer.start(optionsFor(table));
+    }
+
+    private ServerOptions optionsFor(String table) {
+        return ServerOptions.DEFAULT
                 .withLocation(
                         new StorageBackend.Endpoint(live.endpoint().orElseThrow(), table, live.bucket(), live.region()))
                 .withPort(0)
                 .withKafkaPort(0)
-                .withMaintenanceInterval(Optional.empty()));
+                .withMaintenanceInterval(Optional.empty());
     }
 
     private static HttpResponse<String> post(LocalServer server, String path, String body) throws Exception {
@@ -712,7 +801,7 @@ class RestoreCommandIT {
     @Test
     void secondRestoreWithMissingObjectsWarnsThatTheOldTableMayHaveTheRecords() {
         writeToBothPartitions();
-        copyTable("restored", TIME);
+        String second = copyTable("restored", TIME);
         maintain(3);
         String first = copyTable("restored", TIME.plusSeconds(60));
         run("adopt-bucket", first);
@@ -723,6 +812,9 @@ class RestoreCommandIT {
         assertThat(again.status()).isEqualTo(1);
         assertThat(again.err())
                 .contains("may still have these records", "#restore-a-second-time", "2 partitions with lost");
+        assertThat(run("adopt-bucket", second).err())
+                .contains("tidemark restore --table " + live.table() + " ", "--time " + TIME)
+                .doesNotContain("--from-table");
     }
 
     @Test

@@ -1,8 +1,12 @@
 package io.tidemark.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.access.AccessStore;
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LocalServer;
 import io.tidemark.server.ServerOptions;
 import io.tidemark.server.StartupException;
@@ -23,13 +27,14 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The backup has the records a and b. The data directory also has c, d and e. */
+/** The backup has the records a and b, and a topic for dead letters. The data directory also has c, d and e. */
 class RestoreDirectoryIT {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
@@ -123,10 +128,11 @@ class RestoreDirectoryIT {
             assertThat(run(server, "topics", "trim", "orders", "--offset=" + end, "--dry-run"))
                     .contains("\"deleted\":2,\"kept\":1");
             assertThat(run(server, "queues", "describe", "orders", "packers")).contains("\"lag\":3,");
-            assertThat(run(server, "queues", "receive", "orders", "packers", "--then=accept", "-n", "3"))
-                    .hasLineCount(2);
-            assertThat(run(server, "queues", "receive", "orders", "packers", "--then=accept"))
-                    .contains("\"offset\":" + end);
+            // One receive claims consecutive offsets, so it ends at the jump. Nobody accepts its records.
+            String[] receive = {"receive", "orders", "packers", "-n", "3"};
+            assertThat(run(server, "queues", receive).lines())
+                    .satisfiesExactly(job -> assertJob(job, 0, "a"), job -> assertJob(job, 1, "b"));
+            assertThat(run(server, "queues", receive).lines()).satisfiesExactly(job -> assertJob(job, end, "f"));
         }
     }
 
@@ -182,6 +188,72 @@ class RestoreDirectoryIT {
                             .offset())
                     .isEqualTo(1);
         }
+    }
+
+    @Test
+    void restoreSaysWhatItDroppedAndKeepsTheUsersOfTheSameLog() throws Exception {
+        addUser(backup(), "removed");
+        addUser(data(), "admin");
+        try (LocalServer server = start(data())) {
+            run(server, "topics", "create", "newer");
+            run(server, "write", "newer", "x");
+        }
+
+        assertThat(restore(data(), backup()).out())
+                .contains("Dropped 4 records", "ACLs are those of the earlier data", "No offsets have jumped");
+        assertThat(usersOf(data())).containsExactly("admin");
+    }
+
+    @Test
+    void usersOfAnUnrelatedDirectoryDoNotReplaceThoseOfTheBackup() throws Exception {
+        Path fresh = root.resolve("fresh");
+        addUser(backup(), "ann");
+        addUser(fresh, "admin");
+
+        assertThat(restore(fresh, backup()).out())
+                .contains("ACLs are those of the backup", "Offsets have jumped in 2 partitions");
+        assertThat(usersOf(fresh)).containsExactly("ann");
+    }
+
+    @Test
+    void removedUserStaysRemovedIfAllTopicsWereDeleted() throws Exception {
+        Path saved = root.resolve("saved");
+        addUser(data(), "admin");
+        CommandResult.of("copy", "--data=" + data(), "--to-data=" + saved);
+        addUser(saved, "removed");
+        try (LocalServer server = start(data())) {
+            run(server, "topics", "delete", "orders", "--yes");
+        }
+
+        assertThat(restore(data(), saved).out()).contains("ACLs are those of the earlier data", "have jumped in 1");
+        assertThat(usersOf(data())).containsExactly("admin");
+    }
+
+    @Test
+    void restoreOfALostDirectorySaysThatItCannotCount() {
+        assertThat(restore(root.resolve("lost"), backup()).out())
+                .contains("cannot be counted", "ACLs are those of the backup", "have jumped in 2 partitions");
+    }
+
+    private static void assertJob(String line, long offset, String value) {
+        assertThat(line).contains("\"offset\":" + offset + ",", "\"data\":\"" + value + "\"");
+    }
+
+    private static void addUser(Path directory, String name) throws StartupException {
+        try (ItemAndObjectStores stores = open(directory)) {
+            new AccessStore(stores.items())
+                    .putUser(name, new ScramCredential(name.getBytes(UTF_8), new byte[64], new byte[64], 4_096));
+        }
+    }
+
+    private static Set<String> usersOf(Path directory) throws StartupException {
+        try (ItemAndObjectStores stores = open(directory)) {
+            return new AccessStore(stores.items()).load().users().keySet();
+        }
+    }
+
+    private static ItemAndObjectStores open(Path directory) throws StartupException {
+        return ItemAndObjectStores.open(new StorageBackend.Directory(directory), ProductionRuntimeEnvironment.create());
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
@@ -133,8 +134,13 @@ final class PartitionCreator {
     private boolean grow(TopicItem current, Topic grown) {
         Instant begin = items.now(environment.clock());
         long objectCutoffMs = begin.minus(TopicCreator.OBJECT_CUTOFF_MARGIN).toEpochMilli();
+        // The log from before a jump may have had these partitions too, and have used their offsets.
+        long start = new PartitionHeadStore(items)
+                .readAll(List.of(grown.partition(0))).values().stream()
+                        .mapToLong(head -> head.offsets().dropped().endOfJumps())
+                        .sum();
         for (int i = current.topic().partitionCount(); i < grown.partitionCount(); i++) {
-            putHead(grown.partition(i), objectCutoffMs);
+            putHead(grown.partition(i), objectCutoffMs, start);
         }
         subscribe(current.topic(), grown);
         boolean inTime = !items.now(environment.clock()).isAfter(begin.plus(TopicCreator.MAX_TIME));
@@ -152,10 +158,10 @@ final class PartitionCreator {
      * @param objectCutoffMs time in epoch milliseconds. An append uploads an object, and then adds it to the head. The
      *     head rejects objects created before this time, because the sweep may have deleted them as unused.
      */
-    private void putHead(PartitionId partition, long objectCutoffMs) {
+    private void putHead(PartitionId partition, long objectCutoffMs, long start) {
         ItemKey key = PartitionHead.key(partition);
         ConditionalWriteResult<Item> outcome = items.put(
-                key, PartitionHead.empty(objectCutoffMs).encode(), List.of(ItemFormatVersion.absentCondition()));
+                key, PartitionHead.empty(objectCutoffMs, start).encode(), List.of(ItemFormatVersion.absentCondition()));
         if (outcome instanceof ConditionalWriteResult.ConditionFailed<Item>) {
             items.update(
                     key,

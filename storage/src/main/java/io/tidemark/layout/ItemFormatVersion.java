@@ -3,6 +3,7 @@ package io.tidemark.layout;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -45,6 +46,15 @@ public final class ItemFormatVersion {
     /** Returns the condition that the item does not exist yet. */
     public static ItemCondition absentCondition() {
         return ItemCondition.absent(PATH);
+    }
+
+    /** Returns the conditions that a small item is as it was read, apart from a retirement. They make a late write fail. */
+    public static List<ItemCondition> unchangedConditions(Optional<Item> read) {
+        return read.map(item -> item.attributes().entrySet().stream()
+                        .filter(entry -> !entry.getKey().equals(ATTRIBUTE))
+                        .map(entry -> ItemCondition.equal(AttributePath.of(entry.getKey()), entry.getValue()))
+                        .toList())
+                .orElse(List.of(absentCondition()));
     }
 
     /**

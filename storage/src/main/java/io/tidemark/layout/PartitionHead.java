@@ -151,10 +151,22 @@ public record PartitionHead(
      * @param objectCutoffMs an append fails if the object with its batch was created before this time
      */
     public static PartitionHead empty(long objectCutoffMs) {
+        return empty(objectCutoffMs, 0);
+    }
+
+    /** Works like {@link #empty(long)}, but the offsets below {@code start} are dropped. */
+    public static PartitionHead empty(long objectCutoffMs, long start) {
         return new PartitionHead(
-                new Offsets(0, 0, 0, 0, 0),
+                new Offsets(
+                        start,
+                        start,
+                        start,
+                        start,
+                        0,
+                        0,
+                        start == 0 ? DroppedOffsets.NONE : DroppedOffsets.NONE.plus(0, start)),
                 List.of(),
-                new TimeIndexState(-1, 1, 0),
+                new TimeIndexState(-1, 1, start),
                 new Fencing(objectCutoffMs, 0, 0),
                 0,
                 Map.of(),

@@ -1,8 +1,10 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,6 +18,7 @@ public final class TableIdItem {
 
     private static final String ID = "id";
     private static final String ADOPTED = "adopted";
+    private static final AttributePath BUCKET = AttributePath.of("bucket");
 
     private TableIdItem() {}
 
@@ -30,6 +33,19 @@ public final class TableIdItem {
                 .filter(item -> item.attribute(ADOPTED).isPresent())
                 .map(item -> Instant.ofEpochMilli(
                         ItemFormatVersion.read("id of the table", item).number(ADOPTED)));
+    }
+
+    /** Returns the bucket that the table works with. A copy of that bucket has the same mark, so only this tells them apart. */
+    public static Optional<String> readBucket(ItemStore items) {
+        return items.get(KEY)
+                .flatMap(item -> ItemFormatVersion.read("id of the table", item).optionalText(BUCKET));
+    }
+
+    public static ItemUpdate noteBucket(String name) {
+        return ItemUpdate.builder()
+                .when(ItemFormatVersion.currentCondition())
+                .set(BUCKET, ItemValue.of(name))
+                .build();
     }
 
     public static Item encode(String id, Instant adoption) {

@@ -43,6 +43,7 @@ public final class LogRepair {
 
     private final Stores stores;
     private final Optional<Stores> old;
+    private final boolean acceptsAnyBucket;
 
     /** A table with the bucket. */
     record Stores(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
@@ -73,7 +74,12 @@ public final class LogRepair {
 
     /** @param oldTable the table that {@code table} was restored from. It is only read. */
     public LogRepair(
-            ObjectStore bucket, ItemStore table, Optional<ItemStore> oldTable, RuntimeEnvironment environment) {
+            ObjectStore bucket,
+            ItemStore table,
+            Optional<ItemStore> oldTable,
+            boolean acceptsAnyBucket,
+            RuntimeEnvironment environment) {
+        this.acceptsAnyBucket = acceptsAnyBucket;
         this.stores = Stores.of(bucket, LayoutRaisingItemStore.of(table), environment);
         this.old = oldTable.map(items -> Stores.of(bucket, items, environment));
     }
@@ -170,11 +176,11 @@ public final class LogRepair {
     }
 
     /** In the bucket of another log, every record would look lost. */
-    private static void requireOwnBucket(BucketOwnership ownership) {
-        if (!ownership.hasEverOwned()) {
+    private void requireOwnBucket(BucketOwnership ownership) {
+        if (!acceptsAnyBucket && !ownership.hasEverOwned()) {
             throw new RepairException(
                     "nothing shows that this bucket has ever belonged to this table. Check both names."
-                            + " If they are right, run `tidemark adopt-bucket --force` first.");
+                            + " If they are right, add --force.");
         }
     }
 

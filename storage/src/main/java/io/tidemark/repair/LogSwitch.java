@@ -18,6 +18,7 @@ import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.layout.UserItem;
 import io.tidemark.maintenance.GapWriter;
 import io.tidemark.maintenance.Lanes;
 import io.tidemark.migration.LayoutRaisingItemStore;
@@ -27,6 +28,7 @@ import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
@@ -40,6 +42,7 @@ import io.tidemark.subject.SchemaType;
 import io.tidemark.subject.StoredSchema;
 import io.tidemark.sweep.BucketOwnership;
 import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.topic.DroppedOffsets.Range;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.transaction.InitProducerIdParameters;
@@ -74,13 +77,13 @@ public final class LogSwitch {
     static final int AT_ONCE = 16;
     private static final Instant YEAR_2026 = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** The offsets of a jump if the clock is wrong. */
-    private static final long SHORTEST_JUMP = 2_000_000_000;
-
     private final RetiredTable items;
     private final ObjectStore objects;
     private final GapWriter gaps;
     private final RuntimeEnvironment environment;
+
+    /** @param dropped counts offsets, so also those of markers and compacted records; empty if the old log is gone */
+    public record Outcome(Optional<Long> dropped, int jumpedPartitions, boolean hasOldUsers) {}
 
     public LogSwitch(ObjectStore bucket, ItemStore restored, RuntimeEnvironment environment) {
         this.items =
@@ -119,7 +122,8 @@ public final class LogSwitch {
         if (!ownership.isOwner()) {
             String name = items.tableName().orElseThrow();
             // Most of the work, and each damaged batch, comes while the old table still serves.
-            publicTopics().forEach(topic -> gaps.mergeAll(topic, partitionsOf(topic, List.of(items))));
+            publicTopics(items).forEach(topic -> gaps.mergeAll(topic, partitionsOf(topic, List.of(items))));
+            old.ifPresent(other -> other.close(name));
             old.ifPresent(other -> other.retire(name));
             // An unused table must stay so, or it could not be the target of a copy.
             if (StoreLayout.hasTopics(items) || TableIdItem.read(items).isPresent()) {
@@ -132,28 +136,68 @@ public final class LogSwitch {
         return old.isPresent();
     }
 
-    /** Makes this log the continuation of an old one, which is empty if it is gone. Nobody else may write to either. */
-    public void follow(Optional<ItemStore> old) {
-        boolean sharesAPartition = false;
-        for (Topic topic : publicTopics()) {
-            sharesAPartition |= leaveGaps(topic, old);
+    /**
+     * Makes this log the continuation of the one that it replaces, which is empty if it is gone. Nobody else may write to either.
+     * A directory can have held any log, and another log counts as gone.
+     */
+    public Outcome follow(Optional<ItemStore> replaced) {
+        Optional<ItemStore> old = replaced.filter(log -> items.tableName().isPresent() || isSameLog(log));
+        int partitions = 0;
+        int known = 0;
+        for (Topic topic : publicTopics(items)) {
+            partitions += topic.partitionCount();
+            known += leaveGaps(topic, old);
         }
         // The markers must lie above the gaps.
         endTransactions();
         old.ifPresent(this::takeSchemas);
-        if (!sharesAPartition) {
+        if (known == 0) {
             skipSchemaIds();
         }
         long nextProducer = Stream.concat(Stream.of(items), old.stream())
                 .flatMap(log -> log.get(ProducerIdBlock.key()).stream())
                 .map(item -> ProducerIdBlock.decode(item).end())
                 .reduce(since2026(ChronoUnit.MICROS), Math::max);
-        items.put(ProducerIdBlock.key(), new ProducerIdBlock(nextProducer).encode(), List.of());
-        old.filter(log -> log.get(AccessVersion.key()).isPresent()).ifPresent(this::takeUsers);
+        replace(ProducerIdBlock.key(), new ProducerIdBlock(nextProducer).encode());
+        Optional<ItemStore> users =
+                old.filter(log -> log.get(AccessVersion.key()).isPresent());
+        users.ifPresent(this::takeUsers);
+        return new Outcome(replaced.map(this::countDropped), partitions - known, users.isPresent());
     }
 
-    /** Returns whether the old log has a partition of the topic. One that only the old log has gets a head for a later growth. */
-    private boolean leaveGaps(Topic topic, Optional<ItemStore> old) {
+    /** Topic ids and the salts of passwords are random, so only copies of one log have the same. */
+    private boolean isSameLog(ItemStore other) {
+        return topicsOf(items).stream()
+                        .anyMatch(topic ->
+                                other.get(PartitionHead.key(topic.partition(0))).isPresent())
+                || ItemIterator.stream(
+                                items,
+                                UserItem.range(ITEMS_PER_QUERY),
+                                (key, user) -> other.get(key).equals(Optional.of(user)))
+                        .anyMatch(isSame -> isSame);
+    }
+
+    private long countDropped(ItemStore old) {
+        long count = 0;
+        for (Topic topic : publicTopics(old)) {
+            Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(items).readAll(topic.partitions());
+            for (var had :
+                    new PartitionHeadStore(old).readAll(topic.partitions()).entrySet()) {
+                PartitionHead.Offsets used = had.getValue().offsets();
+                PartitionHead own = heads.get(had.getKey());
+                for (Range gap : own == null
+                        ? List.of(new Range(0, used.high()))
+                        : own.offsets().dropped().ranges()) {
+                    count += used.dropped()
+                            .keptBetween(Math.max(gap.from(), used.low()), Math.min(gap.to(), used.high()));
+                }
+            }
+        }
+        return count;
+    }
+
+    /** Returns how many partitions of the topic the old log has. One that only the old log has gets a head for a later growth. */
+    private int leaveGaps(Topic topic, Optional<ItemStore> old) {
         List<PartitionId> partitions = partitionsOf(
                 topic, Stream.concat(Stream.of(items), old.stream()).toList());
         partitions.stream()
@@ -171,7 +215,7 @@ public final class LogSwitch {
             Optional<PartitionHead.Offsets> used =
                     Optional.ofNullable(oldHeads.get(partition)).map(PartitionHead::offsets);
             long end = nextOffset(Objects.requireNonNull(heads.get(partition)).offsets(), used);
-            for (DroppedOffsets.Range gap : gaps.dropUpTo(partition, end).ranges()) {
+            for (Range gap : gaps.dropUpTo(partition, end).ranges()) {
                 if (hasRows
                         && used.filter(known -> known.dropped().ranges().contains(gap))
                                 .isEmpty()) {
@@ -180,7 +224,7 @@ public final class LogSwitch {
                 }
             }
         });
-        return !oldHeads.isEmpty();
+        return (int) topic.partitions().stream().filter(oldHeads::containsKey).count();
     }
 
     /** The gap also has the old end, so that a condition with that end differs from one with the new end. */
@@ -189,7 +233,7 @@ public final class LogSwitch {
         return old.map(used -> used.high() == own.high() && used.dropped().equals(own.dropped())
                         ? own.high()
                         : used.high() + 1)
-                .orElse(jump > own.high() ? jump : own.high() + SHORTEST_JUMP);
+                .orElse(jump > own.high() ? jump : own.high() + DroppedOffsets.SHORTEST_JUMP);
     }
 
     /** A producer may have any later epoch, and be inside a transaction that began after the restored time. So no id stays. */
@@ -246,12 +290,19 @@ public final class LogSwitch {
     /** Replaces the users, ACLs and quotas. */
     private void takeUsers(ItemStore old) {
         ItemRangeQuery all = ItemRangeQuery.allOf(AccessVersion.key().partitionKey(), ITEMS_PER_QUERY);
-        forEach(old, all, entry -> items.put(entry.key(), entry.item(), List.of()));
+        forEach(old, all, entry -> replace(entry.key(), entry.item()));
         forEach(items, all, entry -> {
             if (old.get(entry.key()).isEmpty()) {
-                items.delete(entry.key(), List.of());
+                items.delete(entry.key(), ItemFormatVersion.unchangedConditions(Optional.of(entry.item())));
             }
         });
+    }
+
+    private void replace(ItemKey key, Item item) {
+        if (items.put(key, item, ItemFormatVersion.unchangedConditions(items.get(key)))
+                instanceof ConditionalWriteResult.ConditionFailed) {
+            throw new RepairException("another process has changed the item " + key);
+        }
     }
 
     private void forEach(ItemStore log, ItemRangeQuery range, Consumer<ItemWithKey> action) {
@@ -265,8 +316,8 @@ public final class LogSwitch {
     }
 
     /** No reader saves a position in an internal topic. */
-    private List<Topic> publicTopics() {
-        return topicsOf(items).stream()
+    private static List<Topic> publicTopics(ItemStore log) {
+        return topicsOf(log).stream()
                 .filter(topic -> !topic.deleting() && !topic.name().isInternal())
                 .toList();
     }

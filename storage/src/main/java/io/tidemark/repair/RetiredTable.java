@@ -1,9 +1,11 @@
 package io.tidemark.repair;
 
 import io.tidemark.layout.AccessVersion;
+import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
+import io.tidemark.layout.ShareItem;
 import io.tidemark.layout.SubjectItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
@@ -25,8 +27,10 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.ThrottlingRetry;
 import io.tidemark.subject.Subject;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +44,9 @@ import java.util.function.Function;
  */
 final class RetiredTable extends ForwardingItemStore {
     private static final AttributePath VERSION = ItemFormatVersion.PATH;
+    private static final AttributePath SUCCESSOR = ItemFormatVersion.SUCCESSOR;
     private static final long ADDED = ItemFormatVersion.RETIRED;
+    private static final int MAX_UPDATES = 100;
 
     private final ItemStore table;
     private final RuntimeEnvironment environment;
@@ -51,61 +57,85 @@ final class RetiredTable extends ForwardingItemStore {
         this.environment = environment;
     }
 
-    /** The mark of a copy stops new topics, servers and maintenance. A new subject depends only on the registry's settings. */
-    void retire(String successor) {
-        List<ItemCondition> isNew = List.of(ItemFormatVersion.absentCondition());
-        ItemValue name = ItemValue.of(successor);
+    /** Stops new topics, servers and maintenance, with the mark of a copy. */
+    void close(String successor) {
         Map<String, ItemValue> mark = Map.of(
                 VERSION.attribute(),
                 ItemValue.of(ADDED + ItemFormatVersion.CURRENT),
-                ItemFormatVersion.SUCCESSOR.attribute(),
-                name);
-        table.put(UnfinishedCopy.KEY, new Item(mark), isNew);
+                SUCCESSOR.attribute(),
+                ItemValue.of(successor));
+        table.put(UnfinishedCopy.KEY, new Item(mark), List.of(ItemFormatVersion.absentCondition()));
+    }
+
+    /** A new subject depends only on the registry's settings, so they must exist. */
+    void retire(String successor) {
         table.put(
                 SubjectItem.key(Subject.GLOBAL),
                 SubjectItem.absent(Subject.GLOBAL)
                         .next(Subject.unused(Subject.GLOBAL), 0)
                         .encode(),
-                isNew);
-        ItemUpdate update = ItemUpdate.builder()
-                .when(ItemCondition.atMost(VERSION, ADDED - 1))
+                List.of(ItemFormatVersion.absentCondition()));
+        // An item is first told its successor. Reviving removes that, so a request that lands later cannot retire it
+        // again.
+        ItemValue name = ItemValue.of(successor);
+        ItemCondition isInService = ItemCondition.atMost(VERSION, ADDED - 1);
+        ItemUpdate announce =
+                ItemUpdate.builder().when(isInService).set(SUCCESSOR, name).build();
+        ItemUpdate raise = ItemUpdate.builder()
+                .when(isInService)
+                .when(ItemCondition.equal(SUCCESSOR, name))
                 .add(VERSION, ADDED)
-                .set(ItemFormatVersion.SUCCESSOR, name)
                 .build();
         // The second round finds what requests in flight have created during the first.
         for (int round = 0; round < 2; round++) {
-            changeAll(item -> Optional.of(update).filter(any -> versionOf(item) < ADDED));
+            changeAll(item -> Optional.of(item.valueAt(SUCCESSOR).equals(Optional.of(name)) ? raise : announce)
+                    .filter(any -> versionOf(item) > 0 && versionOf(item) < ADDED));
         }
     }
 
     void revive() {
-        changeAll(item -> Optional.of(versionOf(item))
-                .filter(version -> version >= ADDED)
-                .map(version -> ItemUpdate.builder()
-                        .when(ItemCondition.equal(VERSION, ItemValue.of(version)))
-                        .add(VERSION, -ADDED)
-                        .remove(ItemFormatVersion.SUCCESSOR)
+        changeAll(item -> item.valueAt(SUCCESSOR)
+                .map(successor -> ItemUpdate.builder()
+                        .when(ItemCondition.equal(VERSION, ItemValue.of(versionOf(item))))
+                        .when(ItemCondition.equal(SUCCESSOR, successor))
+                        .set(VERSION, ItemValue.of(versionOf(item) % ADDED))
+                        .remove(SUCCESSOR)
                         .build()));
-        table.delete(
-                UnfinishedCopy.KEY,
-                List.of(ItemCondition.equal(VERSION, ItemValue.of(ADDED + ItemFormatVersion.CURRENT))));
+        table.get(UnfinishedCopy.KEY)
+                .filter(mark -> versionOf(mark) >= ADDED)
+                .ifPresent(mark ->
+                        table.delete(UnfinishedCopy.KEY, ItemFormatVersion.unchangedConditions(Optional.of(mark))));
     }
 
     private void changeAll(Function<Item, Optional<ItemUpdate>> change) {
         List<ItemRangeQuery> ranges = new ArrayList<>(TransactionItem.ranges(LogSwitch.ITEMS_PER_QUERY));
         ranges.add(ItemRangeQuery.allOf(SubjectItem.PARTITION_KEY, LogSwitch.ITEMS_PER_QUERY));
         ranges.add(TopicItem.range(Optional.empty(), LogSwitch.ITEMS_PER_QUERY));
-        List<ItemKey> keys = new ArrayList<>(List.of(ProducerIdBlock.key(), AccessVersion.key()));
-        ranges.forEach(range -> new ItemIterator(table, range).forEachRemaining(entry -> keys.add(entry.key())));
+        ranges.add(GroupItem.range(LogSwitch.ITEMS_PER_QUERY));
+        List<ItemKey> keys =
+                Collections.synchronizedList(new ArrayList<>(List.of(ProducerIdBlock.key(), AccessVersion.key())));
         for (Topic topic : LogSwitch.topicsOf(this)) {
-            LogSwitch.partitionsOf(topic, List.of(this)).forEach(partition -> keys.add(PartitionHead.key(partition)));
+            for (PartitionId partition : LogSwitch.partitionsOf(topic, List.of(this))) {
+                keys.add(PartitionHead.key(partition));
+                ranges.add(ShareItem.range(partition, LogSwitch.ITEMS_PER_QUERY));
+            }
         }
-        new Lanes(environment.executor(), LogSwitch.AT_ONCE)
-                .forEach(
-                        keys,
-                        key -> ThrottlingRetry.patiently(
-                                environment,
-                                () -> table.get(key).flatMap(change).map(update -> table.update(key, update))));
+        Lanes lanes = new Lanes(environment.executor(), LogSwitch.AT_ONCE);
+        lanes.forEach(ranges, range -> new ItemIterator(table, range).forEachRemaining(entry -> keys.add(entry.key())));
+        lanes.forEach(keys, key -> ThrottlingRetry.patiently(environment, () -> change(key, change)));
+    }
+
+    /** Updates an item until it needs no change, and returns the number of updates. */
+    private int change(ItemKey key, Function<Item, Optional<ItemUpdate>> change) {
+        for (int updates = 0; updates < MAX_UPDATES; updates++) {
+            if (table.get(key)
+                    .flatMap(change)
+                    .map(update -> table.update(key, update))
+                    .isEmpty()) {
+                return updates;
+            }
+        }
+        throw new RepairException("another process keeps replacing the item " + key);
     }
 
     private static long versionOf(Item item) {
@@ -114,7 +144,7 @@ final class RetiredTable extends ForwardingItemStore {
 
     private static Item asItWas(Item item) {
         Map<String, ItemValue> attributes = new HashMap<>(item.attributes());
-        attributes.remove(ItemFormatVersion.SUCCESSOR.attribute());
+        attributes.remove(SUCCESSOR.attribute());
         attributes.put(VERSION.attribute(), ItemValue.of(versionOf(item) - ADDED));
         return versionOf(item) < ADDED ? item : new Item(attributes);
     }

@@ -42,6 +42,11 @@ public class ForwardingObjectStore implements ObjectStore {
     }
 
     @Override
+    public Optional<String> bucketName() {
+        return objects.bucketName();
+    }
+
+    @Override
     public boolean isLocal() {
         return objects.isLocal();
     }

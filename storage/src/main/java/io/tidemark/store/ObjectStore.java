@@ -102,6 +102,11 @@ public interface ObjectStore {
         return false;
     }
 
+    /** Returns the name of the bucket, if it has one. A copy has the same objects, but another name. */
+    default Optional<String> bucketName() {
+        return Optional.empty();
+    }
+
     /**
      * Checks whether there is space for new records. Only local stores do this.
      *

@@ -46,7 +46,7 @@ public final class BucketOwnership {
     }
 
     /**
-     * Checks that the bucket belongs to this table. Marks a bucket that has no mark yet, unless it is another log's.
+     * Checks that the bucket belongs to this table, and notes its name there. Marks a bucket that has no mark yet, unless it is another log's.
      *
      * @throws IllegalStateException if the bucket belongs to another table
      */
@@ -58,6 +58,9 @@ public final class BucketOwnership {
         if (mark.filter(this::namesThisTable).isEmpty()) {
             throw refusal(mark);
         }
+        bucket.bucketName()
+                .filter(name -> !TableIdItem.readBucket(items).equals(Optional.of(name)))
+                .ifPresent(name -> items.update(TableIdItem.KEY, TableIdItem.noteBucket(name)));
     }
 
     /** Works like {@link #require}, but accepts a bucket without a mark, and leaves it so. Only reads. */
@@ -97,7 +100,10 @@ public final class BucketOwnership {
     public void adopt(RuntimeEnvironment environment) {
         String id = newId(environment.random());
         Instant now = items.now(environment.clock());
-        items.put(TableIdItem.KEY, TableIdItem.encode(id, now), List.of());
+        items.put(
+                TableIdItem.KEY,
+                TableIdItem.encode(id, now),
+                ItemFormatVersion.unchangedConditions(items.get(TableIdItem.KEY)));
         SweepItem sweep = new SweepItem(OrphanSweepCursor.begin(now), Optional.of(0L));
         items.put(OrphanSweepCursor.key(), sweep.encode(), List.of());
         putMark(highestNumber() + 1, id);

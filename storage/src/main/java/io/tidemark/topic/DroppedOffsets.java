@@ -12,6 +12,9 @@ import java.util.List;
 public record DroppedOffsets(List<Range> ranges) {
     public static final DroppedOffsets NONE = new DroppedOffsets(List.of());
 
+    /** A partition whose old end is unknown jumps by at least so many offsets. */
+    public static final long SHORTEST_JUMP = 2_000_000_000;
+
     /** The offsets from {@code from} up to, but without, {@code to}. */
     public record Range(long from, long to) {}
 
@@ -53,6 +56,15 @@ public record DroppedOffsets(List<Range> ranges) {
                 .mapToLong(Range::to)
                 .findFirst()
                 .orElse(offset);
+    }
+
+    /** Returns the end of the last jump; 0 if there is none. */
+    public long endOfJumps() {
+        return ranges.stream()
+                .filter(range -> range.to() - range.from() >= SHORTEST_JUMP)
+                .mapToLong(Range::to)
+                .max()
+                .orElse(0);
     }
 
     /** Returns whether only a reader of dropped records can have seen the partition end at this offset. */

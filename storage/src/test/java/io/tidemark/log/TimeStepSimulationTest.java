@@ -278,8 +278,8 @@ final class TimeStepSimulationTest {
                     })
                     .orElseThrow()
                     .forEach(range -> objects().delete(List.of(range.key())));
-            LogRepair repair =
-                    new LogRepair(SizeRoutingObjectStore.bucketOf(objects()), items(), Optional.empty(), environment());
+            LogRepair repair = new LogRepair(
+                    SizeRoutingObjectStore.bucketOf(objects()), items(), Optional.empty(), false, environment());
             repair.survey(name -> {}).plans().forEach(plan -> {
                 repair.repair(plan);
                 count("repair");

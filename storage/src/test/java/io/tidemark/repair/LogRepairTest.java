@@ -325,6 +325,7 @@ final class LogRepairTest {
                 EmbeddedStore.inMemory().objects(),
                 live.table(StoreInterceptor.NONE),
                 Optional.empty(),
+                false,
                 live.environment());
 
         assertThatThrownBy(() -> withEmptyBucket.survey(topic -> {})).hasMessageContaining("Check both names");

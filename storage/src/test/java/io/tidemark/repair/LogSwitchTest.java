@@ -14,6 +14,7 @@ import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ConditionalWriteOutcome;
@@ -22,8 +23,14 @@ import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.WriteCondition;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.Acknowledgements;
+import io.tidemark.queue.BatchDelivery;
+import io.tidemark.queue.BatchDemand;
+import io.tidemark.queue.BatchService;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.QueuePartition;
+import io.tidemark.queue.RecordLock;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
@@ -37,12 +44,15 @@ import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.registry.RegistryStore;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaType;
 import io.tidemark.subject.StoredSchema;
@@ -52,11 +62,16 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,6 +84,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LogSwitchTest {
     @RegisterExtension
     static final SilencedLogger LOG = SilencedLogger.of("io.tidemark");
+
+    private static final QueueName QUEUE = new QueueName(ORDERS.topic(), new GroupId("g"));
 
     private final RestorableLog live = new RestorableLog(1, "delete");
 
@@ -132,6 +149,154 @@ final class LogSwitchTest {
                         () -> forgotten.registryStore().subject(Subject.GLOBAL),
                         () -> users.removeUser("ann")))
                 .allSatisfy(change -> assertThatThrownBy(change::run).hasMessageContaining("is retired"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oldTableRefusesTheAcknowledgementOfAQueue(boolean isKafkas) {
+        Tidemark forgotten = live.process();
+        value(forgotten.queues().admin().create(QUEUE, Optional.of(0L), List.of()));
+        RecordLock lock =
+                value(exchange(forgotten, List.of(), 1)).ranges().get(0).lock();
+        List<Acknowledgement> accepted =
+                List.of(new Acknowledgement(lock, Acknowledgement.Type.ACCEPT, Optional.empty()));
+
+        switchAfterThreeRecords(false);
+
+        ResultOrError<?> answer = isKafkas
+                ? exchange(forgotten, accepted, 0)
+                : forgotten.queues().acknowledge(QUEUE, new Acknowledgements(accepted, Optional.empty()));
+        assertThat(answer.toString()).contains("is retired");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowJobBeforeAJumpHoldsUpNoNewJob(boolean isKafkas) {
+        value(live.process().queues().admin().create(QUEUE, Optional.of(0L), List.of()));
+        RestorableLog restored = switchAfterThreeRecords(true);
+        restored.append(10, "k1", "k2", "k3");
+        Tidemark log = restored.process();
+        List<Long> held = new ArrayList<>();
+
+        for (int request = 0; request < 3; request++) {
+            if (isKafkas) {
+                value(exchange(log, List.of(), 100))
+                        .ranges()
+                        .forEach(range -> LongStream.rangeClosed(range.first(), range.last())
+                                .forEach(held::add));
+            } else {
+                value(log.queues().receive(QUEUE, Acknowledgements.NONE, limits()))
+                        .records()
+                        .forEach(job -> held.add(job.offset()));
+            }
+        }
+
+        assertThat(held).hasSize(5).isEqualTo(restored.offsets());
+    }
+
+    /** Acknowledges and receives as Kafka's share consumer does. */
+    private ResultOrError<BatchDelivery> exchange(Tidemark log, List<Acknowledgement> acknowledgements, int wanted) {
+        Optional<BatchDemand> demand = Optional.of(wanted)
+                .filter(some -> some > 0)
+                .map(some -> new BatchDemand(some, 1 << 20, false, ByteBuffer::allocate));
+        return log.queues()
+                .batches()
+                .exchange(
+                        List.of(new BatchService.Exchange(
+                                new QueuePartition(QUEUE, live.partition), acknowledgements, demand)),
+                        Duration.ofMinutes(1))
+                .get(0);
+    }
+
+    /** It lands after the repeated switch, and once more after going back. */
+    @Test
+    void requestOfAStoppedSwitchThatLandsLateChangesNoLiveTable() {
+        for (int write = 1; landsLate(write); write++) {
+            assertThat(write).isLessThan(200);
+        }
+    }
+
+    private static boolean landsLate(int write) {
+        RestorableLog old = new RestorableLog(1, "delete");
+        old.adopt();
+        old.append(10, "k1");
+        newProducer(old);
+        new AccessStore(old.env.items()).putUser("ann", credential(1));
+        RestorableLog restored = old.restoreAs("restored");
+        old.append(10, "k2");
+        List<Supplier<?>> late = new ArrayList<>();
+        Predicate<StoreCall> isItemWrite = call -> call.isWrite() && !call.isForObjects();
+        FaultInjector calls = new FaultInjector()
+                .lose(isItemWrite, write, FaultInjector.Loss.LATE)
+                .delayWith(late::add);
+        try {
+            restored.switchFrom(Optional.of(old), calls);
+        } catch (StoreUnavailableException | IllegalStateException expected) {
+            // The operator runs the command again.
+        }
+        if (late.isEmpty()) {
+            return false;
+        }
+        restored.switchFrom(Optional.of(old));
+        AccessStore users = new AccessStore(restored.env.items());
+        users.putUser("ann", credential(2));
+        long producer = newProducer(restored);
+
+        late.forEach(Supplier::get);
+
+        StoreCall lost = calls.calls().stream().filter(isItemWrite).toList().get(write - 1);
+        String which = "write " + write + ": " + lost;
+        assertThat(restored.tryAppend(restored.process())).as(which).isPresent();
+        assertThat(restored.env.scan().values())
+                .as(which)
+                .noneMatch(item -> item.attribute("v").orElseThrow() instanceof ItemValue.Number version
+                        && version.value() > 1_000);
+        assertThat(restored.switcher(StoreInterceptor.NONE).ownership().isOwner())
+                .as(which)
+                .isTrue();
+        assertThat(newProducer(restored)).as(which).isGreaterThan(producer);
+        assertThat(requireNonNull(users.load().users().get("ann")).salt())
+                .as(which)
+                .isEqualTo(credential(2).salt());
+
+        old.switchFrom(Optional.of(restored));
+        // The put of this mark has no condition that going back could make false.
+        if (!lost.isFor(UnfinishedCopy.KEY)) {
+            late.forEach(Supplier::get);
+        }
+        assertThat(restored.tryAppend(restored.process())).as(which).isEmpty();
+        assertThat(old.tryAppend(old.process())).as(which).isPresent();
+        return true;
+    }
+
+    @Test
+    void partitionThatIsAddedAgainAfterAJumpUsesNoOffsetTwice() {
+        RestorableLog restored = live.restoreAs("restored");
+        value(live.process().topics().grow(ORDERS.topic(), 2, false));
+        TopicPartition added = new TopicPartition(ORDERS.topic(), 1);
+        value(TestEnvironment.produce(live.process(), added, batch(Optional.empty(), 0)));
+        Optional<String> token = follow(live, Optional.empty()).nextToken();
+        restored.switchFrom(Optional.empty());
+        value(restored.process().queues().admin().create(QUEUE, Optional.of(0L), List.of()));
+
+        value(restored.process().topics().grow(ORDERS.topic(), 2, false));
+
+        long first = value(TestEnvironment.produce(restored.process(), added, batch(Optional.empty(), 0)))
+                .baseOffset();
+        assertThat(first).isGreaterThan(Integer.MAX_VALUE);
+        assertThat(restored.audit().findings()).isEmpty();
+        assertThat(value(restored.process().queues().admin().describe(QUEUE)).lag())
+                .isEqualTo(3);
+        for (int days : new int[] {0, 3}) {
+            restored.live(days);
+            RangePage page = follow(restored, token);
+            assertThat(page.records())
+                    .extracting(found -> found.record().offset())
+                    .containsExactly(first);
+            assertThat(page.lost()).isEmpty();
+        }
+        assertThat(restored.audit().findings()).isEmpty();
+        restored.assertCanBeCopied();
     }
 
     @Test

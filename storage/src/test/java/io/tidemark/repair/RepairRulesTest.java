@@ -165,6 +165,7 @@ final class RepairRulesTest {
                 other.bucket(StoreInterceptor.NONE),
                 live.table(StoreInterceptor.NONE),
                 Optional.empty(),
+                false,
                 live.environment());
 
         assertThatThrownBy(() -> repair.survey(topic -> {})).hasMessageContaining("Check both names");

@@ -147,7 +147,7 @@ final class RestorableLog {
     }
 
     LogRepair repairer(Optional<RestorableLog> old, StoreInterceptor calls) {
-        return new LogRepair(bucket(calls), table(calls), old.map(log -> log.table(calls)), environment());
+        return new LogRepair(bucket(calls), table(calls), old.map(log -> log.table(calls)), false, environment());
     }
 
     List<RepairPlan> plans(Optional<RestorableLog> old) {

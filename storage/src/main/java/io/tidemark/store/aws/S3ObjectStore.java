@@ -40,6 +40,11 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
+    public Optional<String> bucketName() {
+        return Optional.of(bucket.name());
+    }
+
+    @Override
     public boolean putIfAbsent(String key, Bytes content) {
         return creation(key).put(content);
     }
