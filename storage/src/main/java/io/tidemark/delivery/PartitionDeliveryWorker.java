@@ -389,7 +389,7 @@ final class PartitionDeliveryWorker {
             if (!(fetched instanceof FetchedBatches found)) {
                 return offset > ((FetchResult.OutOfRange) fetched).highWatermark();
             }
-            AtomicBoolean differs = new AtomicBoolean(found.batches().isEmpty());
+            AtomicBoolean differs = new AtomicBoolean(offset >= found.lastStableOffset());
             found.batches()
                     .forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
                         boolean isSame = record.timestampMs() == copy.timestampMs()

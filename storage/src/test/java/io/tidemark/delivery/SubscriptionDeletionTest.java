@@ -27,6 +27,7 @@ import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -191,6 +192,35 @@ final class SubscriptionDeletionTest {
         if (isTrimmed) {
             env.log.deleteBefore(TopicEnvironment.partition(0), 1);
         }
+
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void letterOfAnEarlierReleaseIsSentIfCompactionHasRemovedItsRecord(boolean keyIsDeleted) {
+        StoredRecord letter = env.deadLetters().get(0);
+        long oldMs = letter.timestampMs();
+        value(env.process.topics().delete(TOPIC));
+        env.log.passes(Duration.ofMinutes(1));
+        env.log.create(TOPIC.value(), 2, Map.of("cleanup.policy", "compact", "delete.retention.ms", "0"));
+        Optional<Bytes> last = keyIsDeleted ? Optional.empty() : Optional.of(Bytes.utf8("newer"));
+        for (Optional<Bytes> value : List.of(letter.value(), last)) {
+            NewRecord loaded = new NewRecord(oldMs, Optional.of(Bytes.utf8("k")), value, List.of());
+            value(TopicEnvironment.produce(env.process, 0, BatchWriter.plain(List.of(loaded), Optional.empty())));
+        }
+        state.put("function", true);
+        env.deliver();
+        env.calls.clear();
+        for (int day = 0; day < 4; day++) {
+            env.log.passes(Duration.ofHours(25));
+            env.log.runDue(StoreInterceptor.NONE);
+        }
+        assertThat(TopicEnvironment.readFrom(env.process, 0, 0)).hasSize(keyIsDeleted ? 0 : 1);
+        appendAsAnEarlierRelease(letter, oldMs);
 
         value(env.process.subscriptions().redrive(TOPIC, NAME));
         env.deliver();

@@ -49,9 +49,9 @@ class QueuesPageIT extends PageWithLogins {
     void ageSaysWhatItMeasures() throws IOException {
         String old = newTopic("old", 1);
         admin.json("POST", "topics/" + old + "/records", "{'timestamp':'2020-01-01T00:00:00Z'}");
-        admin.json("PUT", "topics/" + old + "/queues/" + group, "{'start':'earliest'}");
+        admin.json("PUT", "topics/" + old + "/queues/" + old, "{'start':'earliest'}");
 
-        open(ADMIN, "queues/" + old + "/" + group);
+        open(ADMIN, "queues/" + old + "/" + old);
 
         assertThat(user.sees("main", "1 record behind")).contains("the next batch", "A single record can be older");
         user.looksAt("queue-age");
