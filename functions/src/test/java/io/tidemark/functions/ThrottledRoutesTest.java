@@ -149,7 +149,8 @@ final class ThrottledRoutesTest {
 
     /** The pauses use random numbers, so later ids differ. */
     private static final Pattern RANDOM = Pattern.compile(
-            "\"(topic_id|next_page_token|lock)\":\"[^\"]*\"|\"retry_after_ms\":\\d+|\"producer_id\":\\d{16}");
+            "\"(topic_id|next_page_token|lock)\":\"[^\"]*\"|\"retry_after_ms\":\\d+|\"producer_id\":\\d{16}"
+                    + "|__dlq\\.errors\\.topic\\.id[^}]*");
 
     private static final Bytes BATCH = BatchWriter.write(
             List.of(new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())),
