@@ -75,17 +75,15 @@ final class AdoptBucketCommand implements Callable<Integer> {
             Optional<String> owner = log.ownership().otherOwnerName();
             try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
                 Optional<ItemStore> named = Optional.ofNullable(old).map(AwsStores::items);
-                Optional<String> itsBucket = named.flatMap(TableIdItem::readBucket);
-                boolean isCopy = itsBucket.isPresent()
-                        && !itsBucket.equals(stores.objects().bucketName());
-                Optional<ItemStore> replaced = named.filter(any -> !isCopy);
+                Optional<String> itsBucket = named.flatMap(table -> otherBucket(table, stores));
+                Optional<ItemStore> replaced = named.filter(any -> itsBucket.isEmpty());
                 if (!log.ownership().isOwner()) {
                     requireObjects(log, stores, text, replaced);
-                    confirm(text.table(), replaced.flatMap(ItemStore::tableName), itsBucket.isPresent());
+                    confirm(log, stores, text.table(), replaced);
                 }
                 if (adopt(log, replaced)) {
                     out.println("The table " + owner.orElseThrow() + " is retired.");
-                } else if (isCopy) {
+                } else if (itsBucket.isPresent()) {
                     out.println("The table " + owner.orElseThrow() + " uses the bucket " + itsBucket.orElseThrow()
                             + ", so it stays in service.");
                 }
@@ -111,18 +109,31 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
-    private void confirm(String table, Optional<String> old, boolean knowsItsBucket) {
+    /** A script may go on only where it is known that no table with another bucket is harmed. */
+    private void confirm(LogSwitch log, ItemAndObjectStores stores, String table, Optional<ItemStore> old) {
         String question = "Switch to the table " + table + ", and drop what it lacks?";
-        String risk = old.map(name -> "The table " + name + " will refuse all requests. ")
+        String risk = old.flatMap(ItemStore::tableName)
+                .map(name -> "The table " + name + " will refuse all requests. ")
                 .orElse("");
-        if (old.isEmpty() || knowsItsBucket) {
-            confirmation.require(() -> risk + question);
-        } else {
+        Optional<String> left = otherBucket(stores.items(), stores)
+                .filter(any -> log.ownership().readAllMarks().stream()
+                        .anyMatch(mark -> mark.tableName().equals(table)));
+        if (left.isPresent()) {
             confirmation.requireConsent(
-                    risk
-                            + "That is wrong if this bucket is only a copy of its bucket, which shows once maintenance of this release has run there.",
+                    risk + table + " uses the bucket " + left.get() + ", and would lose it.", question);
+        } else if (old.isPresent() && TableIdItem.readBucket(old.get()).isEmpty()) {
+            confirmation.requireConsent(
+                    risk + "This bucket may be only a copy of its bucket. That is unknown until maintenance of this"
+                            + " release has run there.",
                     question);
+        } else {
+            confirmation.require(() -> risk + question);
         }
+    }
+
+    private static Optional<String> otherBucket(ItemStore table, ItemAndObjectStores stores) {
+        return TableIdItem.readBucket(table)
+                .filter(name -> !stores.objects().bucketName().equals(Optional.of(name)));
     }
 
     private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {

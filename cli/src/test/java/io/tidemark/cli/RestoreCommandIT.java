@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
+import io.tidemark.access.AccessStore;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.StoreLayout;
@@ -66,6 +67,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -538,6 +540,33 @@ class RestoreCommandIT {
         assertThat(adopted.out())
                 .contains(live.table() + " uses the bucket " + live.bucket(), "belongs to the table " + drill)
                 .doesNotContain("is retired");
+        // Going back in the copy would take the live table from its own bucket.
+        assertThat(CommandResult.of("adopt-bucket", endpoint, "--table=" + live.table(), copy)
+                        .err())
+                .contains("uses the bucket " + live.bucket(), "--yes");
+        assertThat(AwsTestEndpoint.scan(live)).isEqualTo(before);
+    }
+
+    @Test
+    void switchKeepsTheUsersOfTheOldTable() {
+        writeToBothPartitions();
+        AccessStore users = new AccessStore(stores.items());
+        Stream.of("ann", "bob")
+                .forEach(name ->
+                        users.putUser(name, new ScramCredential(new byte[] {1}, new byte[64], new byte[64], 4_096)));
+        String restored = copyTable("restored", TIME);
+        users.removeUser("bob");
+        users.putUser("ann", new ScramCredential(new byte[] {2}, new byte[64], new byte[64], 4_096));
+
+        assertThat(run("adopt-bucket", restored).err()).isEmpty();
+
+        try (AwsStores next = AwsTestEndpoint.open(new AwsSettings(
+                restored, live.bucket(), live.region(), live.endpoint(), live.checksums(), live.limits()))) {
+            assertThat(new AccessStore(next.items()).load().users())
+                    .containsOnlyKeys("ann")
+                    .allSatisfy(
+                            (name, credential) -> assertThat(credential.salt()).containsExactly(2));
+        }
     }
 
     @Test

@@ -75,8 +75,7 @@ final class RetiredTable extends ForwardingItemStore {
                         .next(Subject.unused(Subject.GLOBAL), 0)
                         .encode(),
                 List.of(ItemFormatVersion.absentCondition()));
-        // An item is first told its successor. Reviving removes that, so a request that lands later cannot retire it
-        // again.
+        // An item first gets its successor. Reviving removes that, so a late request cannot retire it again.
         ItemValue name = ItemValue.of(successor);
         ItemCondition isInService = ItemCondition.atMost(VERSION, ADDED - 1);
         ItemUpdate announce =

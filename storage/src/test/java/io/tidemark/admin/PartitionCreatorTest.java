@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PartitionCreatorTest {
     private static final TopicName ORDERS = new TopicName("orders");
 
-    /** Number of store calls to add 3 partitions: 5 reads, 3 partition head writes and 1 topic write. */
-    private static final int GROW_CALLS = 9;
+    /** Number of store calls to add 3 partitions: 6 reads, 3 partition head writes and 1 topic write. */
+    private static final int GROW_CALLS = 10;
 
     private final TopicAdminEnvironment env = new TopicAdminEnvironment(1);
     private final TopicAdmin topics = env.topics();
