@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Runs a command with a proxy of the emulator in TF_VAR_endpoint. The proxy refuses new code for the function fetch.
+"""Runs a command with a proxy of the emulator in TF_VAR_endpoint. The proxy refuses new code for one function.
 
-usage: refuse-update.py COMMAND...
+usage: refuse-update.py FUNCTION COMMAND...
 """
 
 import os
@@ -18,7 +18,7 @@ EMULATOR = urlsplit(os.environ["TIDEMARK_TEST_ENDPOINT"]).netloc
 class Proxy(BaseHTTPRequestHandler):
     def forward(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        if self.path.endswith("-fetch/code"):
+        if self.path.endswith(f"/{sys.argv[1]}/code"):
             self.send_error(403)
             return
         emulator = HTTPConnection(EMULATOR)
@@ -36,4 +36,4 @@ class Proxy(BaseHTTPRequestHandler):
 with ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as proxy:
     Thread(target=proxy.serve_forever, daemon=True).start()
     variables = {**os.environ, "TF_VAR_endpoint": f"http://127.0.0.1:{proxy.server_port}"}
-    sys.exit(subprocess.call(sys.argv[1:], env=variables))
+    sys.exit(subprocess.call(sys.argv[2:], env=variables))

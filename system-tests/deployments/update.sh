@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Lets the update of one function fail on an emulator, with a package from a file and with one from S3. The next apply must
-# not succeed with the old code, and the command in its error must help. Start it with: system-tests/deployments/run update
+# Lets the update of one function fail on an emulator, with a package from a file, with one from S3, and with that for tables.
+# The next apply must not succeed with the old code, and the command in its error must help.
+# Start it with: system-tests/deployments/run update
 set -euo pipefail
 refuse=$(cd "$(dirname "$0")" && pwd)/refuse-update.py
 cd "$(dirname "$0")/../../infra"
@@ -23,7 +24,8 @@ trap 'rm -rf "$copy"' EXIT
 cp -R modules "$copy"
 cp emulator/{emulator,provider_override}.tf emulator/*.tfvars "$copy/modules/tidemark/examples/minimal"
 cd "$copy/modules/tidemark/examples/minimal"
-apply=(terraform apply -auto-approve -input=false -no-color -target=module.tidemark.aws_lambda_alias.live)
+apply=(terraform apply -auto-approve -input=false -no-color -target=module.tidemark.aws_lambda_alias.live
+    -target=module.tidemark.data.aws_s3_object.tables_package)
 
 # Makes the package NAME.zip, and gives the module these inputs.
 release() {
@@ -33,26 +35,30 @@ release() {
     printf 'module "tidemark" {\n%b\n}\n' "$2" >package_override.tf
 }
 
+# usage: upgrade NAME INPUTS FUNCTION QUALIFIER
 upgrade() {
-    release "$@"
-    ! "$refuse" "${apply[@]}" >log 2>&1 || fail "$1: the refused update has succeeded"
+    release "$1" "$2"
+    ! "$refuse" "$3" "${apply[@]}" >log 2>&1 || fail "$1: the refused update has succeeded"
     grep -q UpdateFunctionCode log || fail "$1: the apply has failed for another reason"
     # A provider can also repeat the update by itself.
     if ! "${apply[@]}" >log 2>&1; then
-        cure=$(tr '\n' ' ' <log | grep -o 'aws lambda update-function-code [^"]* --publish') || fail "$1: the error has no cure"
+        cure=$(tr '\n' ' ' <log | grep -o 'aws lambda update-function-code [^"]*') || fail "$1: the error has no cure"
         # shellcheck disable=SC2086 # the words of the command
-        ${cure/NAME/tidemark-fetch} >/dev/null
+        ${cure/NAME/$3} >/dev/null
         "${apply[@]}" >log 2>&1 || fail "$1: the apply after the cure has failed"
         echo "update: $1: the second apply has failed, and its command has helped"
     fi
-    live=$(aws lambda get-function --function-name tidemark-fetch --qualifier live --query Configuration.CodeSha256 --output text)
-    [ "$live" = "$(openssl dgst -sha256 -binary "$1.zip" | base64)" ] || fail "$1: the apply has succeeded, but fetch has the old code"
+    live=$(aws lambda get-function --function-name "$3" --qualifier "$4" --query Configuration.CodeSha256 --output text)
+    [ "$live" = "$(openssl dgst -sha256 -binary "$1.zip" | base64)" ] || fail "$1: the apply has succeeded, but $3 has the old code"
 }
 
 aws s3 mb s3://releases >/dev/null
-release first 'package_file = "first.zip"'
+tables='tables = { s3_bucket = "releases", s3_key = "first.zip" }'
+object='package_file = null\ns3_bucket = "releases"\ns3_key = "object.zip"'
+release first 'package_file = "first.zip"\n'"$tables"
 terraform "${init[@]}" >/dev/null
 "${apply[@]}" >log 2>&1 || fail "the first apply has failed"
-upgrade file 'package_file = "file.zip"'
-upgrade object 'package_file = null\ns3_bucket = "releases"\ns3_key = "object.zip"'
+upgrade file 'package_file = "file.zip"\n'"$tables" tidemark-fetch live
+upgrade object "$object\n$tables" tidemark-fetch live
+upgrade lake "$object\n${tables/first/lake}" tidemark-tables \$LATEST
 echo "update: no apply has succeeded with old code"
