@@ -192,8 +192,7 @@ final class TopicRoutes {
         TopicName topic = service.topic(request).name();
         Predicate<String> hasLetters = Pattern.compile("dlq\\..*|" + Pattern.quote(topic.value()) + "\\..+\\.dead")
                 .asMatchPredicate();
-        List<TopicName> live =
-                service.tidemark().topics().all().stream().map(Topic::name).toList();
+        var live = service.tidemark().topics().all().stream().map(Topic::name).toList();
         List<TopicName> withRows = service.tidemark().tables().topicsWithRows(live);
         Predicate<String> isVisible = hasLetters.and(request.permissions()::maySeeTopic);
         ObjectNode json = StrictJsonMapper.object();
