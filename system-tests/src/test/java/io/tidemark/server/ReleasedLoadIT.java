@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,36 @@ final class ReleasedLoadIT {
                 server.status();
             }
         }
+    }
+
+    @Test
+    void exportsOfTheLastReleaseGoOnAndAnEqualOneFromOtherOffsetsNeedsAnAnswer() throws Exception {
+        Release today = Release.today();
+        String data = directory.resolve("data").toString();
+        try (ServerProcess server = today.run(Main.class, "server", "--data", data, "--port=0", "--kafka-port=0")) {
+            URI url = server.url();
+            run(Release.last(), url, "load", "copy", export(0, 2));
+            assertThat(run(today, url, "load", "copy", export(0, 3))).contains("Wrote 1 record");
+            assertThat(run(Release.last(), url, "load", "copy", export(0, 4))).contains("Wrote 1 record");
+
+            run(Release.last(), url, "load", "mirror", export(0, 2));
+            try (ServerProcess command = today.run(Main.class, "load", "mirror", export(2, 4), "--url=" + url)) {
+                assertThat(command.status()).isOne();
+                assertThat(command.errors()).contains("--equal-rows new");
+            }
+            run(today, url, "load", "mirror", export(2, 4), "--equal-rows=new");
+            assertThat(run(today, url, "read", "mirror").lines()).hasSize(4);
+        }
+    }
+
+    /** Writes an export of equal records, and returns its path. */
+    private String export(int firstOffset, int endOffset) throws IOException {
+        String line =
+                "{'partition_id':0,'offset':%d,'timestamp':1709968502000,'timestamp_type':'CreateTime','value':{'type':'STRING','data':'tea'}}";
+        List<String> records = IntStream.range(firstOffset, endOffset)
+                .mapToObj(line.replace('\'', '"')::formatted)
+                .toList();
+        return Files.write(directory.resolve("export.jsonl"), records).toString();
     }
 
     private void loadOneMoreLine(Release release, URI url) throws IOException, InterruptedException {

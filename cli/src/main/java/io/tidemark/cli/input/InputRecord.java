@@ -33,7 +33,12 @@ public record InputRecord(
 
     /** Returns a text that is equal if an export has the same record twice. */
     public String exportedIdentity() {
-        return exportedPartition.orElse(-1) + "/" + exportedOffset.orElse(-1) + "/" + record.hashCode();
+        return exportedPlace() + "/" + record.hashCode();
+    }
+
+    /** Returns its partition and offset in the source, or an empty text. Notes store hashes of this. */
+    public String exportedPlace() {
+        return exportedOffset.isEmpty() ? "" : exportedPartition.orElse(-1) + "/" + exportedOffset.getAsLong();
     }
 
     public String firstLine() {

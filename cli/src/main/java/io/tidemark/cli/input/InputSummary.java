@@ -22,6 +22,7 @@ import java.util.function.Consumer;
  * @param largestRecordBytes the size of its key, value and headers
  * @param highestPartition the highest exported partition; -1 if no record has one
  * @param lineWithoutPartition the first record that has none
+ * @param offsets the exported offsets of each partition
  * @param stepsBack the {@link InputRecord#exportedIdentity} of the first records whose offset does not rise in their partition
  */
 public record InputSummary(
@@ -37,6 +38,7 @@ public record InputSummary(
         long largestRecordBytes,
         int highestPartition,
         OptionalLong lineWithoutPartition,
+        Map<Integer, LongSummaryStatistics> offsets,
         Set<String> stepsBack,
         RecordHashes hashes) {
     public InputSummary {
@@ -57,7 +59,7 @@ public record InputSummary(
         private final LongSummaryStatistics timestamps = new LongSummaryStatistics();
         private final RecordHashes hashes = new RecordHashes();
         private final List<InputRecord> unhashed = new ArrayList<>();
-        private final Map<Integer, Long> endOffsets = new HashMap<>();
+        private final Map<Integer, LongSummaryStatistics> offsets = new HashMap<>();
         private final Set<String> stepsBack = new HashSet<>();
         private CompletableFuture<Void> hashing = CompletableFuture.completedFuture(null);
         private long unhashedBytes;
@@ -90,13 +92,14 @@ public record InputSummary(
             if (lineWithoutPartition.isEmpty() && input.exportedPartition().isEmpty()) {
                 lineWithoutPartition = OptionalLong.of(input.line());
             }
-            if (input.exportedOffset().isPresent() && stepsBack.size() < MAX_STEPS_BACK) {
-                int partition = input.exportedPartition().orElse(-1);
+            if (input.exportedOffset().isPresent()) {
+                LongSummaryStatistics range = offsets.computeIfAbsent(
+                        input.exportedPartition().orElse(-1), any -> new LongSummaryStatistics());
                 long offset = input.exportedOffset().getAsLong();
-                if (offset < endOffsets.getOrDefault(partition, 0L)) {
+                if (offset <= range.getMax() && stepsBack.size() < MAX_STEPS_BACK) {
                     stepsBack.add(input.exportedIdentity());
                 }
-                endOffsets.merge(partition, offset + 1, Math::max);
+                range.accept(offset);
             }
             unhashed.add(input);
             unhashedBytes += input.memoryBytes();
@@ -129,6 +132,7 @@ public record InputSummary(
                     largestBytes,
                     highestPartition,
                     lineWithoutPartition,
+                    offsets,
                     stepsBack,
                     hashes);
         }

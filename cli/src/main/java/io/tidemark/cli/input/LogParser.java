@@ -264,8 +264,7 @@ final class LogParser implements RecordParser {
 
     @Override
     public List<String> notes() {
-        List<String> notes =
-                new ArrayList<>(options.asksForNow() ? List.of(TimeAndKeyFields.NOTE_FOR_NOW) : fields.notes());
+        List<String> notes = new ArrayList<>(fields.notes());
         if (!options.readsObjects) {
             notes.add("continues an earlier load, so JSON lines can join the record above them, as in release 0.5.0."
                     + " The next file of the log, or a new topic, gets a record for each");

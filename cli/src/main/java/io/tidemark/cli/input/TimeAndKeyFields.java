@@ -6,6 +6,7 @@ import io.tidemark.cli.input.WrittenTime.Zone;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,8 +22,6 @@ import java.util.stream.Collectors;
 
 /** Makes records from rows or objects: finds the fields with the time and the key. Used for one pass. */
 final class TimeAndKeyFields {
-    static final String NOTE_FOR_NOW = "each record gets the time of the load";
-
     private static final List<String> CLOUD_TRAIL_FIELDS = List.of("eventVersion", "eventTime");
     private static final Set<String> ZONE_FIELDS = Set.of(
             "tz", "zone", "timezone", "time_zone", "time zone", "offset", "utc_offset", "utc offset", "tz_offset");
@@ -44,6 +43,7 @@ final class TimeAndKeyFields {
     private boolean usesNow;
     private boolean hasRecords;
     private boolean hasSeenKey;
+    private long withoutKey;
 
     /** Only the first pass over a file needs to check that no other field looks like a time. */
     TimeAndKeyFields(InputOptions options, TimeParser times, BadRows badRows, boolean isFirstPass) {
@@ -70,6 +70,7 @@ final class TimeAndKeyFields {
         Optional<String> key = options.key.flatMap(field);
         hasRecords = true;
         hasSeenKey |= key.isPresent();
+        withoutKey += options.key.isPresent() && key.orElse("").isEmpty() ? 1 : 0;
         return key.filter(text -> !text.isEmpty()).map(Bytes::utf8);
     }
 
@@ -134,13 +135,17 @@ final class TimeAndKeyFields {
     }
 
     List<String> notes() {
-        if (usesNow) {
-            return List.of(NOTE_FOR_NOW);
-        }
+        List<String> notes = new ArrayList<>();
         String names = timeFields.stream().map(InputException::quote).collect(Collectors.joining(" and "));
-        return timeFields.isEmpty()
-                ? List.of()
-                : List.of("time in the field" + (timeFields.size() == 1 ? " " : "s ") + names);
+        if (usesNow || (options.asksForNow() && timeFields.isEmpty())) {
+            notes.add("each record gets the time of the load");
+        } else if (!timeFields.isEmpty()) {
+            notes.add("time in the field" + (timeFields.size() == 1 ? " " : "s ") + names);
+        }
+        if (withoutKey > 0) {
+            notes.add("records without a key: " + withoutKey);
+        }
+        return notes;
     }
 
     private void choose(long line, Map<String, String> fields) {

@@ -44,6 +44,11 @@ record CheckedFile(
         return content.summary();
     }
 
+    /** Returns where an export begins in its source, or an empty text. */
+    String place() {
+        return hashes.first().exportedPlace();
+    }
+
     /** Returns the file with hashes that only its path and its time of change give. Each pipe gets new ones. */
     CheckedFile asSnapshot() {
         return source.isPipe() ? withSalt(UUID.randomUUID().toString()) : asSnapshotOf(source.modified());
@@ -55,6 +60,11 @@ record CheckedFile(
 
     /** Returns the file with the hashes by which the notes know it. */
     CheckedFile asKnownTo(LoadHistory history) {
+        if (!place().isEmpty()
+                && history.hasMark(Origin.exported(this))
+                && !history.hasMark(Origin.exported(this) + place())) {
+            return hashes.salt().equals(place()) ? this : withSalt(place());
+        }
         Origin origin = Origin.of(this);
         return hashes.salt().isEmpty() && !source.isPipe() && history.hasMark(origin.salted())
                 ? withSalt(origin.directory())

@@ -172,7 +172,10 @@ final class Comparison {
 
     /** A record that lacks its last lines has another hash, so only its first line can show that. */
     private boolean mayEndInFirstRecordOf(Part part) {
-        return file.hashes().count() == 1 && part.from().isEmpty() && history.hasOrigin(part, Origin.keysOf(file));
+        return file.hashes().count() == 1
+                && file.place().isEmpty()
+                && part.from().isEmpty()
+                && history.hasOrigin(part, Origin.keysOf(file));
     }
 
     /** Other files can have a few equal first lines. */

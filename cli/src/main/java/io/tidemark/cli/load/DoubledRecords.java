@@ -25,11 +25,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Finds a new record of a file that the topic already has: one with the same time, key, value and headers, at any offset.
- * It compares a chunk of the file with what the topic has in the times of that chunk. Used for one search.
+ * Finds a new record of a file that the topic already has: one with the same time, key, value and headers, unless the notes
+ * show that it came from another place of the source. It compares a chunk of the file with what the topic has in the times of that chunk. Used for one search.
  */
 final class DoubledRecords {
     /** The hashes of so many records need about 50 MB. */
@@ -43,6 +44,7 @@ final class DoubledRecords {
     private final TargetTopic topic;
     private final UnaryOperator<NewRecord> asLoaded;
     private final boolean comparesPartitions;
+    private final Predicate<ReadRecord> isFromOtherPlace;
     private final int chunkRecords;
     private final Map<String, Long> newLines = new HashMap<>();
 
@@ -58,11 +60,13 @@ final class DoubledRecords {
             TargetTopic topic,
             UnaryOperator<NewRecord> asLoaded,
             boolean comparesPartitions,
+            Predicate<ReadRecord> isFromOtherPlace,
             int chunkRecords) {
         this.api = api;
         this.topic = topic;
         this.asLoaded = asLoaded;
         this.comparesPartitions = comparesPartitions;
+        this.isFromOtherPlace = isFromOtherPlace;
         this.chunkRecords = chunkRecords;
     }
 
@@ -107,6 +111,7 @@ final class DoubledRecords {
         String hash = hash(input.exportedPartition().orElse(-1), record);
         if (isNew) {
             newLines.putIfAbsent(hash, input.line());
+            newLines.putIfAbsent(input.exportedPlace() + hash, input.line());
             times.add(record.timestampMs());
         } else {
             loadedCopies.merge(hash, 1, Integer::sum);
@@ -123,7 +128,9 @@ final class DoubledRecords {
                     return Optional.empty();
                 }
                 String hash = hash(stored.partition(), asWritten(stored));
-                return Optional.ofNullable(newLines.get(hash))
+                // If the file is an export of this very topic, the stored record is the exported one.
+                String place = isFromOtherPlace.test(stored) ? stored.partition() + "/" + stored.offset() : "";
+                return Optional.ofNullable(newLines.get(place + hash))
                         .filter(line -> loadedCopies.merge(hash, -1, Integer::sum) < 0);
             });
         }

@@ -155,7 +155,7 @@ final class GrowingEnd {
                         && loader.doubledLine(file, records, 0, summary).isPresent())) {
             throw new Stop();
         }
-        Part part = loader.begin(file, LoadHistory.STILL_GROWING, Optional.of(loaded), hashes, file.growth())
+        Part part = loader.begin(file, LoadHistory.STILL_GROWING, Optional.of(loaded), hashes, summary)
                 .orElseThrow(Stop::new);
         written += loader.write(file, part, records);
         loaded = part.to();

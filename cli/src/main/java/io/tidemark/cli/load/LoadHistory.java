@@ -64,6 +64,7 @@ final class LoadHistory {
     private final Map<String, Instant> firstSeen = new HashMap<>();
     private final Map<String, EncodedFile> encodedFiles = new HashMap<>();
     private UndatedLogs undated = new UndatedLogs();
+    private ObjectNode offsets = JsonNodeFactory.instance.objectNode();
 
     /** The notes of the first and the last part that each file had at each path, by their hash. */
     private final Map<String, JsonNode> outerNotes = new LinkedHashMap<>();
@@ -263,6 +264,7 @@ final class LoadHistory {
                 .forEach(Map::clear);
         List.of(finished, continued, loadedNames, cut, marks).forEach(Collection::clear);
         undated = new UndatedLogs();
+        offsets = offsets.objectNode();
         isFromSummary = false;
     }
 
@@ -305,6 +307,7 @@ final class LoadHistory {
         }
         addReading(part.to().hash(), note);
         parts.put(part.to().hash(), part);
+        offsets = note.get("offsets") instanceof ObjectNode noted ? noted : offsets;
         addMarks(note.path("origin"));
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         Instant modified = Instant.parse(note.path("modified").asText());
@@ -417,6 +420,10 @@ final class LoadHistory {
         return Optional.ofNullable(encodedFiles.get(beginning))
                 .filter(file -> !onlyIfUnfinished || !isFinished(file.lastPart()))
                 .map(EncodedFile::schemaId);
+    }
+
+    LoadedOffsets offsets() {
+        return new LoadedOffsets(offsets);
     }
 
     UndatedLogs undated() {

@@ -110,7 +110,10 @@ final class Loader {
         if (!again && !hasNewRows && !file.hashes().first().hasOwnTime()) {
             requireNoRowsOfSnapshot(file, comparison);
         }
-        if (!again && comparison.repeatsNamesake() && !isOlderCopy(file, comparison)) {
+        if (!mayRepeat(file)
+                && comparison.repeatsNamesake()
+                && !history.offsets().areBefore(comparison.newRecords())
+                && !isOlderCopy(file, comparison)) {
             String cause = comparison.isNamesakeOfOlderRelease()
                     ? " by an older release. That file had other content or options, or that release has misread its"
                             + " times. In the last case, load it into a new topic."
@@ -124,6 +127,13 @@ final class Loader {
         }
         requireKept(comparison.newRecords());
         return Optional.of(comparison);
+    }
+
+    private boolean mayRepeat(CheckedFile file) {
+        return again
+                || (hasNewRows
+                        && !file.place().isEmpty()
+                        && file.hashes().salt().equals(file.place()));
     }
 
     /** A snapshot has hashes of its own, so a comparison misses it, and goes on from an earlier file. */
@@ -143,8 +153,9 @@ final class Loader {
 
     private static String adviceForExport(CheckedFile file) {
         return file.summary().isExport()
-                ? " So --again doubles the records that an earlier export had too. To copy a topic again and again, see"
-                        + " \"One topic, while it runs\" in docs/copy.md."
+                ? " If the file is from read --cursor-file, its records are new: remove repeated lines with awk '!seen[$0]++',"
+                        + " and load it once with --again. Otherwise --again doubles the records that an earlier export had too,"
+                        + " so use a cursor file, as in docs/copy.md."
                 : "";
     }
 
@@ -177,7 +188,7 @@ final class Loader {
      * grown, or the next snapshot. Only the name of a log, or earlier growth, decides that without the user.
      */
     CheckedFile identify(CheckedFile checked) {
-        CheckedFile file = identifyAmongDirectories(checked);
+        CheckedFile file = identifyByPlace(identifyAmongDirectories(checked));
         Path log = RotatedFiles.logOf(file.source().path());
         boolean isKnownLog = SourceFile.name(log).endsWith(".log") && history.knows(SourceFile.name(log));
         if (file.hashes().first().hasOwnTime()
@@ -234,6 +245,36 @@ final class Loader {
         return file;
     }
 
+    /** Up to release 0.11.0, notes have no offsets. An export that begins like such a file can be that file, or a later one. */
+    private CheckedFile identifyByPlace(CheckedFile file) {
+        if (file.place().isEmpty() || history.hasMark(Origin.exported(file))) {
+            return file;
+        }
+        history.recall(OldFiles.keysOf(file.hashes()));
+        Optional<List<Long>> starts = history.firstProducerOf(file.hashes()).map(Part.Producer::startOffsets);
+        if (starts.isEmpty() || !hasEqualRows(file, Comparison.of(file, history))) {
+            return file;
+        }
+        // A copy never has higher offsets than its source, so a later export begins behind the loaded file's place.
+        boolean isSame = history.isLastLoad(file)
+                || file.summary().offsets().entrySet().stream()
+                        .allMatch(range -> range.getValue().getMin()
+                                == starts.get().stream()
+                                        .skip(Math.max(0, range.getKey()))
+                                        .findFirst()
+                                        .orElse(0L));
+        if (!isSame && hasNewRows) {
+            return file.withSalt(file.place());
+        }
+        if (!isSame && !equalRows.equals(Optional.of(EqualRows.LOADED))) {
+            throw new EqualRowsException(
+                    "It begins like a loaded file whose offsets are not known.",
+                    "from other offsets, as the next file of a cursor is");
+        }
+        notes.write(LoadHistory.originNote(file));
+        return file;
+    }
+
     /** Returns whether the file is a rotation of a known log that is not beside it, as old/app.log.1 is. */
     private boolean isArchived(CheckedFile file) {
         Path log = RotatedFiles.logOf(file.source().path());
@@ -257,7 +298,7 @@ final class Loader {
         Optional<Comparison> plan = firstPlan;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             // Each new note can be that of another directory.
-            CheckedFile own = identifyAmongDirectories(file);
+            CheckedFile own = identifyByPlace(identifyAmongDirectories(file));
             if (!own.equals(file)) {
                 return written + load(own, plan(own));
             }
@@ -279,7 +320,8 @@ final class Loader {
             } else if (hasNewNotesAboutDoubles(file, comparison)) {
                 plan = plan(file);
             } else {
-                Optional<Part> begun = begin(file, file.bytes(), loaded.map(Part::to), file.hashes(), file.growth());
+                Optional<Part> begun =
+                        begin(file, file.bytes(), loaded.map(Part::to), file.hashes(), comparison.newRecords());
                 written += begun.map(part -> complete(file, part)).orElse(0L);
             }
         }
@@ -310,18 +352,22 @@ final class Loader {
         boolean lacksNotes = history.isEmpty() || file.source().isPipe();
         boolean mayBeStored = rest.isExport()
                 || (lacksNotes && !hasNewRows && file.hashes().first().hasOwnTime());
-        if (again || !mayBeStored) {
+        if (mayRepeat(file) || !mayBeStored) {
             return Optional.empty();
         }
         // After a load by key, a stored copy can be in any partition.
         boolean keepsPartitions = partitioning == Partitioning.AS_EXPORTED
                 && history.parts().stream().allMatch(part -> part.producer().keepsPartitions());
+        LoadedOffsets offsets = history.offsets();
         return DoubledRecords.findInFile(records, loaded, (loaded == 0 ? rest : file.summary()).stepsBack())
                 .or(() -> new DoubledRecords(
                                 api,
                                 topic,
                                 record -> schemas.encode(record, file.schemas()),
                                 keepsPartitions,
+                                offsets.areBefore(rest)
+                                        ? offsets.at(topic.offsets(api, "high_watermark"), 0)::cover
+                                        : stored -> false,
                                 DoubledRecords.CHUNK_RECORDS)
                         .find(records, loaded, rest));
     }
@@ -347,14 +393,17 @@ final class Loader {
      *     new records.
      */
     Optional<Part> begin(
-            CheckedFile file, long fileBytes, Optional<Prefix> from, RecordHashes hashes, LastValue.Growth growth) {
-        Part part = Part.of(from, hashes, growth, nextProducer());
+            CheckedFile file, long fileBytes, Optional<Prefix> from, RecordHashes hashes, InputSummary records) {
+        Part part = Part.of(from, hashes, file.growth(), nextProducer());
         ObjectNode note =
                 history.beginNote(part, file.name(), fileBytes, file.source().modified());
         note.put("path_sha256", SourceFile.pathHash(file.source().path()));
         note.setAll(LoadHistory.originNote(file));
         note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());
+        if (records.lineWithoutPartition().isEmpty()) {
+            note.set("offsets", history.offsets().noteFor(part, records));
+        }
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
         file.schemas().forEach((encoded, schema) -> note.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
         notes.write(note);

@@ -221,7 +221,7 @@ final class LoadExportIT {
     @Test
     void exportWithAStoredRecordAtAnyPlaceIsRefusedUnderAnyName() {
         target.overwrite("a", exported(0, 5, "tea") + exported(1, 6, "rice") + exported(2, 7, "salt"));
-        target.overwrite("b", exported(8, 9, "jam") + exported(9, 6, "rice") + exported(10, 8, "milk"));
+        target.overwrite("b", exported(8, 9, "jam") + exported(1, 6, "rice") + exported(10, 8, "milk"));
         target.overwrite("c", exported(0, 5, "rice") + exported(1, 6, "salt") + exported(2, 7, "tea"));
         target.load("a");
 
@@ -233,7 +233,7 @@ final class LoadExportIT {
 
     @Test
     void equalRecordsOfOneGrowingExportAreAllWrittenAndAFeedEndsAtOneOfAnotherFile() {
-        target.overwrite("other", exported(0, 9, "jam"));
+        target.overwrite("other", exported(3, 9, "jam"));
         target.load("other");
         target.append(FILE, exported(0, 5, "tea"));
         target.load(FILE);
@@ -251,6 +251,107 @@ final class LoadExportIT {
 
         assertThat(feed.err()).contains("already has the record of line 4");
         assertThat(target.values()).containsExactly("jam", "tea", "tea", "tea");
+    }
+
+    /** Each night's file begins with, equals, is the beginning of, or shares records with an earlier one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void mirrorCopiesEqualRecordsOfLaterOffsetsOnce(boolean hasSummaries) {
+        List<String> all = new ArrayList<>();
+        for (String night : List.of("a", "ab", "ab", "a", "aabcd", "aabcd", "aa", "ba", "cb", "b", "aabcda")) {
+            target.overwrite(FILE, "");
+            for (String value : night.split("")) {
+                target.append(FILE, exported(100 + all.size(), 5, value));
+                all.add(value);
+            }
+            assertThat(target.load(FILE, "--keep-partitions").err()).as(night).isEmpty();
+            assertThat(target.values()).isEqualTo(all);
+            if (hasSummaries) {
+                target.age();
+            }
+            assertThat(target.load(FILE, "--keep-partitions").out()).contains("Wrote 0 records");
+        }
+    }
+
+    @Test
+    void mirrorGoesOnAfterEachFailedRequestWithAFileThatHasGrown() {
+        for (int night = 0; night < 16; night++) {
+            int failing = night;
+            target.overwrite(FILE, exported(3 * night, 5, "a") + exported(3 * night + 1, 5, "a"));
+            target.load(request -> request == failing ? Fate.FAIL_AFTER : Fate.FORWARD, FILE);
+            target.append(FILE, exported(3 * night + 2, 5, "a"));
+
+            assertThat(target.load(FILE).err()).isEmpty();
+            assertThat(target.records()).hasSize(3 * night + 3);
+        }
+    }
+
+    @Test
+    void pipeOfEqualRecordsIsRefusedIfOneHasALoadedOffset() {
+        String night = exported(0, 5, "tea") + exported(1, 5, "tea");
+        pipe(target.topic(), night);
+
+        assertThat(pipe(target.topic(), night).out()).contains("Wrote 0 records");
+        assertThat(pipe(target.topic(), exported(1, 5, "tea") + exported(2, 5, "tea"))
+                        .err())
+                .contains("--again doubles");
+        assertThat(pipe(target.topic(), exported(2, 5, "tea")).out()).contains("Wrote 1 record");
+    }
+
+    @Test
+    void equalRecordOfAnotherWriterIsRefusedWithACureThatWorks() {
+        source.overwrite(FILE, exported(10, 9, "jam"));
+        source.load(FILE);
+        writeTexts("tea");
+        source.overwrite(FILE, exported(11, 1, "tea"));
+
+        assertThat(source.load(FILE).err()).contains("already has the record of line 1", "once with --again");
+        assertThat(source.load(FILE, "--again").out()).contains("Wrote 1 record");
+    }
+
+    @Test
+    void exportOfACopyDoesNotGoIntoThatCopy() {
+        String tea = exported(0, 5, "tea");
+        source.overwrite(FILE, exported(7, 5, "tea").replace("_id\":0", "_id\":3"));
+        source.load(FILE);
+        source.overwrite("own", tea);
+
+        assertThat(source.load("own").err()).contains("already has the record of line 1");
+    }
+
+    /** The notes of a log have no offsets, like those that release 0.11.0 has of an export. */
+    @ParameterizedTest
+    @ValueSource(strings = {"new", "loaded"})
+    void exportThatBeginsLikeAFileWithoutOffsetsNeedsAnAnswerOnce(String answer) {
+        String line = "1970-01-01T00:00:05Z tea";
+        target.overwrite("a.log", line + "\n");
+        target.load("a.log");
+        target.overwrite(FILE, exported(1, 5_000, line) + exported(2, 6_000, "jam"));
+
+        assertThat(target.load(FILE).err()).contains("--equal-rows new", "--equal-rows loaded");
+        assertThat(target.load(FILE, "--equal-rows=" + answer).err()).isEmpty();
+        target.append(FILE, exported(3, 7_000, "rice"));
+        assertThat(target.load(FILE).out()).contains("Wrote 1 record");
+        assertThat(target.records()).hasSize(answer.equals("new") ? 4 : 3);
+    }
+
+    @Test
+    void exportThatBeginsAtTheOffsetsOfAFileWithoutOffsetsContinuesIt() {
+        String line = "1970-01-01T00:00:05Z tea";
+        target.overwrite("a.log", line + "\n");
+        target.load("a.log");
+        target.overwrite(FILE, exported(0, 5_000, line) + exported(1, 6_000, "jam"));
+
+        assertThat(target.load(FILE).out()).contains("Wrote 1 record");
+    }
+
+    @Test
+    void recordsWithoutTheKeyAreCounted() {
+        target.overwrite(
+                FILE,
+                "{'time':1709968502,'k':'a'}\n{'time':1709968503}\n{'time':1709968504,'k':null}\n".replace('\'', '"'));
+
+        assertThat(target.load(FILE, "--key=k").out()).contains("records without a key: 2");
     }
 
     @Test
@@ -340,7 +441,7 @@ final class LoadExportIT {
         wide.overwrite("a", exported(0, 5, "tea"));
         wide.load("a");
         int other = 1 - wide.records().get(0).path("partition_id").asInt();
-        wide.overwrite("b", exported(1, 4, "jam") + exported(0, 5, "tea").replace("_id\":0", "_id\":" + other));
+        wide.overwrite("b", exported(0, 4, "jam") + exported(0, 5, "tea").replace("_id\":0", "_id\":" + other));
 
         assertThat(wide.load("b", "--keep-partitions").err()).contains("already has the record of line 2");
     }
@@ -383,7 +484,7 @@ final class LoadExportIT {
             InputSummary.Builder summary = new InputSummary.Builder();
             records.forEach(summary);
 
-            assertThat(new DoubledRecords(source.api(), topic, record -> record, false, 2)
+            assertThat(new DoubledRecords(source.api(), topic, record -> record, false, stored -> false, 2)
                             .find(
                                     sink -> records.forEach(record -> sink.accept(record.line(), record)),
                                     0,
@@ -437,8 +538,12 @@ final class LoadExportIT {
     }
 
     private CommandResult pipe(String topic) {
+        return pipe(topic, read());
+    }
+
+    private CommandResult pipe(String topic, String export) {
         return CommandResult.withInput(
-                read().getBytes(UTF_8), () -> CommandResult.of("load", topic, "-", "--url=" + targetServer.url()));
+                export.getBytes(UTF_8), () -> CommandResult.of("load", topic, "-", "--url=" + targetServer.url()));
     }
 
     private void export() {
