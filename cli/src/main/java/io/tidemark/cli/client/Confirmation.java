@@ -21,9 +21,9 @@ public final class Confirmation {
             description = "do not ask, also on a terminal")
     boolean yes;
 
-    /** Throws unless the answer is yes. Does not ask if input or output is redirected, as in a script. */
+    /** Throws unless the answer is yes. Asks only if a person can read the question and answer it. */
     public void require(Supplier<String> question) {
-        if (Terminal.givesInput() && Terminal.showsOutput() && Terminal.showsErrors()) {
+        if (Terminal.givesInput() && Terminal.showsErrors()) {
             requireAlways(question);
         }
     }

@@ -117,6 +117,8 @@ final class TrimCommand implements Runnable {
                         "The table has not copied all of these records. To keep their rows, enable it if it is paused, and run: tidemark tables wait "
                                 + topic + ".",
                         question);
+            } else if (time.filter(Instant.now()::isBefore).isPresent()) {
+                confirmation.requireConsent("The time " + time.orElseThrow() + " is in the future.", question);
             } else {
                 confirmation.require(() -> question);
             }

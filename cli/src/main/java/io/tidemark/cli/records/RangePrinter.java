@@ -196,7 +196,7 @@ final class RangePrinter {
         if (first <= last) {
             reportGap("partition " + partition + ": "
                     + (first == last ? "offset " + first + " was" : "the offsets " + first + " to " + last + " were")
-                    + " deleted during the read");
+                    + " deleted before the read got there");
         }
     }
 

@@ -249,6 +249,25 @@ class ManageCommandsIT {
     }
 
     @Test
+    void trimBeforeAFutureTimeNeedsConsent() {
+        writeThreeDays("ahead");
+
+        assertThat(result("topics trim ahead --before 2962-06-01").err()).contains("in the future", "needs --yes");
+        assertThat(result("topics trim ahead --before 2962-06-01 --dry-run").err())
+                .contains("Would delete 3");
+        assertThat(result("topics trim ahead --before 2962-06-01 --yes").err()).contains("Deleted 3");
+        run("write ahead x");
+        assertThat(result("topics trim ahead --before now").err()).contains("Deleted 1");
+    }
+
+    @Test
+    void terminalIsAskedAlsoIfTheOutputIsPiped() {
+        writeThreeDays("piped");
+
+        assertThat(onTerminal("inerr", "n\n", "topics delete piped").err()).contains("[y/N]", "Nothing was deleted");
+    }
+
+    @Test
     void refusedTrimFails() {
         run("topics create table cleanup.policy=compact");
         run("write table x --key k");
@@ -459,7 +478,11 @@ class ManageCommandsIT {
     }
 
     private static CommandResult onTerminal(String typed, String line) {
-        System.setProperty("tidemark.terminal", "inouterr");
+        return onTerminal("inouterr", typed, line);
+    }
+
+    private static CommandResult onTerminal(String streams, String typed, String line) {
+        System.setProperty("tidemark.terminal", streams);
         try {
             return CommandResult.withInput(typed.getBytes(UTF_8), () -> result(line));
         } finally {
