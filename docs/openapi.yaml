@@ -515,8 +515,8 @@ paths:
       description: |
         Returns each record with `from <= timestamp < to` exactly once, whatever the order of the timestamps. Repeat
         the request with `page_token` until an answer has no `next_page_token`. A page can be empty before the end. A
-        parameter with an empty value counts as absent, except `key`. With more than about 200 partitions, the token is
-        too long for a URL: use `records:read`.
+        parameter with an empty value counts as absent, except `key`. Without a token, an empty `search`, `contains`,
+        `where` or `filters` is refused. With more than about 200 partitions, the token is too long for a URL: use `records:read`.
 
         With `Accept: text/event-stream`, a server (but not AWS Lambda) sends all pages in one answer. Each record is
         an event without a type. After each page comes an event of the type `checkpoint`, and after the last page one
@@ -3131,6 +3131,7 @@ components:
       in: query
       description: |
         Only records that meet these conditions, as the command `read --where` takes them. A bare `+` is a space.
+        A JSON list of such texts means all of them.
       schema: {type: string, maxLength: 4096}
       example: city=Oslo and sum>100
     where_ignore_case:
@@ -5477,7 +5478,7 @@ components:
           $ref: "#/components/schemas/Format"
         key: {type: [string, "null"]}
         exact_key: {type: [string, "null"]}
-        where: {type: [string, "null"]}
+        where: {type: [string, array, "null"], items: {type: string}}
         where_ignore_case: {type: [boolean, "null"]}
         filters:
           description: an array of up to 10 patterns, or its JSON text

@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
@@ -15,6 +16,7 @@ import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Selects the records of one page by the parameter {@code filters}, which has the patterns of subscriptions. Thread-safe. */
 final class PatternFilter implements RecordFilter {
@@ -48,7 +50,7 @@ final class PatternFilter implements RecordFilter {
         }
         try {
             Where where = new Where(
-                    List.of(Condition.parse(typed.get())),
+                    texts(typed.get()).map(Condition::parse).toList(),
                     ignoresCase,
                     parameters.formText("key"),
                     patterns(parameters));
@@ -58,6 +60,14 @@ final class PatternFilter implements RecordFilter {
         } catch (IllegalArgumentException e) {
             throw parameters.invalid("where", "is wrong: " + e.getMessage());
         }
+    }
+
+    private static Stream<String> texts(String where) {
+        return StrictJsonMapper.isJson(where, 0)
+                        && StrictJsonMapper.read(where) instanceof ArrayNode list
+                        && !list.isEmpty()
+                ? list.valueStream().map(JsonNode::asText)
+                : Stream.of(where);
     }
 
     static DecimalMark mark(QueryParameters parameters) {

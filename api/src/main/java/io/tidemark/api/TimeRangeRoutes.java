@@ -102,12 +102,19 @@ final class TimeRangeRoutes {
 
     /** An empty key is a key. To take it for none would answer with the records of all keys. */
     private static QueryParameters filled(QueryParameters parameters) {
+        // An unset variable must not select all records. A token says what its read selects.
+        for (String name : List.of("search", "contains", "where", "filters")) {
+            if (parameters.text(name).equals(Optional.of(""))
+                    && parameters.text("page_token").orElse("").isEmpty()) {
+                throw parameters.invalid(name, "is empty. To read without it, leave it out");
+            }
+        }
         return PatternFilter.withoutWhere(parameters.withoutEmptyValues(/* except...= */ "key", "exact_key"));
     }
 
     private static QueryParameters parametersInBody(ApiRequest request) {
         JsonFieldReader body = JsonFieldReader.ofBody(request.text(), RouteTable.RANGE_PARAMETERS);
-        return QueryParameters.ofFields(body.texts("partition", "filters", "stats"));
+        return QueryParameters.ofFields(body.texts("partition", "where", "filters", "stats"));
     }
 
     /** A request that names no level reads committed records. But tokens never expire, and each goes on with its level. */

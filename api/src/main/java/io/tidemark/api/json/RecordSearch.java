@@ -56,7 +56,10 @@ public final class RecordSearch implements RecordFilter {
     public static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
         Scope scope = parameters.choice("search_in", SCOPES).orElse(Scope.ALL);
         boolean ignoresCase = parameters.flag("ignore_case");
-        Optional<String> text = parameters.text("search").filter(typed -> !typed.isEmpty());
+        Optional<String> text = parameters.text("search");
+        if (text.equals(Optional.of(""))) {
+            throw parameters.invalid("search", "is empty. To read without it, leave it out");
+        }
         if (Bytes.utf8(text.orElse("")).size() > MAX_TEXT_BYTES) {
             throw parameters.invalid("search", "can have " + MAX_TEXT_BYTES + " bytes: search for a part of it");
         }

@@ -37,7 +37,7 @@ abstract class TimeRangeRoutesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         ''                                      | 10 20 40 50 30 60
-        from=&to=&limit=&contains=&page_token=  | 10 20 40 50 30 60
+        from=&to=&limit=&page_token=            | 10 20 40 50 30 60
         from=20&to=40                           | 20 30
         to=1970-01-01T00:00:00.020Z             | 10
         from=1970-01-02                         | ''
@@ -53,6 +53,37 @@ abstract class TimeRangeRoutesTest {
 
         assertThat(timestamps(page)).isEqualTo(timestamps);
         assertThat(page.has("next_page_token")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/records?, search",
+        "/records?, where",
+        "/records?, contains",
+        "/records?page_token=&, filters",
+        "/histogram?, where",
+        "/partitions/0/records?, search"
+    })
+    void emptySearchIsRefused(String route, String name) {
+        assertThat(api.get(TOPIC + route + name + "=").json().path("message").asText())
+                .contains(name + " is empty");
+    }
+
+    /** A client's cursor of release 0.11.0 can have such a search. */
+    @Test
+    void emptySearchInABodyGoesOnlyWithAToken() {
+        String token = read("{\"limit\":4}").path("next_page_token").asText();
+
+        assertThat(read("{\"search\":\"\"}").path("message").asText()).contains("search is empty");
+        assertThat(timestamps(read("{\"search\":\"\",\"page_token\":\"" + token + "\"}")))
+                .isEqualTo("30 60");
+    }
+
+    @Test
+    void recordMustMeetEachTextOfAListOfConditions() {
+        assertThat(timestamps(read("{\"where\":[\"value=a or value=b\",\"value=b or value=c\"]}")))
+                .isEqualTo("40 50");
+        assertThat(read("{\"where\":[]}").path("message").asText()).contains("is not a condition");
     }
 
     @Test
