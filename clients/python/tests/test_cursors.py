@@ -94,6 +94,11 @@ def test_options_that_contradict_the_cursor_are_named(topic, call):
         getattr(topic, call)(cursor=cursor.encode(), partition=1, search="k")
 
 
+def test_empty_search_is_refused(topic):
+    with pytest.raises(ValueError, match="search is empty"):
+        topic.read(search="")
+
+
 def test_none_does_not_turn_off_read_committed(topic):
     with pytest.raises(ValueError, match="read_committed is None"):
         topic.read(read_committed=None)

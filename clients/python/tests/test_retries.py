@@ -1,10 +1,11 @@
+import asyncio
 import os
 import time
 from types import SimpleNamespace
 
 import pytest
 
-from tidemark import Tidemark, TidemarkError, WriteError
+from tidemark import Tidemark, TidemarkError, WriteError, aio
 
 
 def too_large(name):
@@ -126,3 +127,30 @@ def test_token_that_is_refused_is_replaced_once(api):
     topic.write("y")
 
     assert len(api.requests) == 4
+
+
+def test_failed_write_of_a_list_gives_back_each_record_that_is_not_stored(api, topic):
+    api.answers += [[{"error_code": 200}] * 5000, (403, {"error_code": 40301})]
+
+    with pytest.raises(WriteError, match=r"5000 stored, 11000 refused, 0 unknown.\) Remove") as caught:
+        topic.write_all([f"v{n}" for n in range(16_000)])
+
+    assert [record.value for record in caught.value.records.values()] == [f"v{n}" for n in range(5000, 16_000)]
+
+
+@pytest.mark.parametrize("options", [{}, {"idempotency_key": "job"}, {"unless_changed": -1}])
+def test_records_behind_a_bad_one_are_listed_or_stay_in_their_generator(topic, options):
+    values = [float("nan"), "b", "c"]
+    generator = (value for value in values)
+
+    with pytest.raises(WriteError, match="0 stored, 3 refused"):
+        topic.write_all(values, **options)
+    with pytest.raises(WriteError, match="after the first 1 were not taken"):
+        topic.write_all(generator, **options)
+
+    assert list(generator) == ["b", "c"]
+
+
+def test_failed_write_of_a_list_in_asyncio_lists_each_record(api):
+    with pytest.raises(WriteError, match="0 stored, 3 refused"):
+        asyncio.run(aio.Tidemark(api.url).topic("t").write_all([float("nan"), "b", "c"]))

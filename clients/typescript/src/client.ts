@@ -245,7 +245,7 @@ export class Topic<V = unknown> {
     }
     const query = rangeOf(options);
     if (options.cursor && query.to !== undefined && !query.order) {
-      throw new RangeError("A read with a cursor has no end, unless it is newest first.");
+      throw new RangeError("A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.");
     }
     return this.#records(query, null, options, false);
   }
@@ -369,6 +369,9 @@ function requireValues(given: ReadOptions | null): void {
   }
   if (given?.filters !== undefined && !given.filters.length) {
     throw new RangeError("filters has no list of patterns. To read without it, leave it out.");
+  }
+  if (given?.search === "") {
+    throw new RangeError("search is empty. To read without it, leave it out.");
   }
   if (given?.where?.trim() === "") {
     throw new RangeError("where has no condition. To read without it, leave it out.");

@@ -91,7 +91,7 @@ export class ConditionalWriter extends Writer {
       } catch (problem) {
         this.refuse(batch.length, record, problem);
         this.giveUp(batch, "a record of its request");
-        this.throwFailure(batch.length + 1);
+        this.throwFailure(this.giveUpRest(records, encoding, batch.length + 1));
       }
     }
     return batch;

@@ -13,6 +13,13 @@ const OBJECT_BYTES = 200;
 /** The producers that have records in their buffer. */
 const busy = new Set<Pick<Producer, "flush">>();
 
+/** How many producers have failed, while no call has thrown their error. */
+let unreported = 0;
+
+function failProcess(status: number): void {
+  if (unreported && !status) process.exitCode = 1;
+}
+
 /** Resolves when each producer has stored or failed what it has now. One that fails has logged that. */
 export const flushAll = (): Promise<unknown> => Promise.allSettled([...busy].map((producer) => producer.flush()));
 
@@ -31,6 +38,7 @@ export class Producer<V = unknown> {
   #finished = 0;
   #flushUpTo = 0;
   #isClosed = false;
+  #isUnreported = false;
   /** Resolves when the running request has ended; undefined while the buffer is empty. */
   #round: Promise<void> | undefined;
   #lingering: AbortController | undefined;
@@ -69,6 +77,8 @@ export class Producer<V = unknown> {
     while (this.#finished < (this.#writer.cause ? this.#taken : end)) {
       await this.#round;
     }
+    unreported -= Number(this.#isUnreported);
+    this.#isUnreported = false;
     this.#writer.throwFailure(this.#taken);
   }
 
@@ -96,6 +106,8 @@ export class Producer<V = unknown> {
     await this.#writer.store(batch);
     if (wasSound && this.#writer.cause) {
       warn(`The producer has stopped: ${messageOf(this.#writer.cause)}`);
+      this.#isUnreported = true;
+      if (!unreported++ && typeof process !== "undefined") process.off?.("exit", failProcess).on("exit", failProcess);
     }
     busy.delete(this);
     this.#finished += batch.length;

@@ -123,6 +123,7 @@ export class Writer {
   #culprit: number | undefined;
   #isOtherRecord = false;
   #firstReport = "";
+  #untaken = "";
 
   constructor(http: Http, path: string, idempotencyKey: string | boolean = true, batchBytes?: number) {
     this.http = http;
@@ -179,6 +180,7 @@ export class Writer {
     } finally {
       // If the iterator has failed, the caller can rely on what it has yielded, unless this throws a WriteError.
       // But a request that ends before a bad record would use up the caller's key.
+      const hasStopped = bad ?? this.cause;
       while (waiting.length && !(bad && this.ownKey)) {
         await storeBatch();
       }
@@ -186,7 +188,20 @@ export class Writer {
         this.refuse(taken - 1, ...bad);
       }
       this.giveUp(waiting, "a record of its request");
-      this.throwFailure(taken);
+      this.throwFailure(hasStopped ? this.giveUpRest(records, encoding, taken) : taken);
+    }
+    return taken;
+  }
+
+  /** Fails the rest of a collection, and returns the number of its records. A generator may have no end. */
+  protected giveUpRest(records: Many, encoding: Encoding, taken: number): number {
+    if (!(Symbol.iterator in records && ("length" in records || "size" in records))) {
+      this.#untaken = ` Any records after the first ${taken} were not taken from their source.`;
+      return taken;
+    }
+    const unsent = new TidemarkError("It was not sent, because an earlier record has failed.");
+    for (const given of [...records].slice(taken)) {
+      this.fail(taken++, given instanceof TopicRecord ? copyOf(given, encoding) : given, unsent);
     }
     return taken;
   }
@@ -245,7 +260,8 @@ export class Writer {
     const unknown = this.hasMetEarlierCall ? [...this.failed.keys()].sort((a, b) => a - b) : this.#unknown;
     const doubt = this.mayRepeatACall ? ", but an earlier one with its key may have" : "";
     const nothing = this.ownKey && refused.size === taken ? ` This call stored nothing${doubt}.` : "";
-    return new Kind(cause, taken, refused, unknown, this.failed, nothing + this.#wayOn(cause, taken, !unknown.length));
+    const advice = nothing + this.#untaken + this.#wayOn(cause, taken, !unknown.length);
+    return new Kind(cause, taken, refused, unknown, this.failed, advice);
   }
 
   /** Names one way on, which stores no record twice. */

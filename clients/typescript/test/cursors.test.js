@@ -110,6 +110,7 @@ test("undefined selects nothing more, also inside a pattern", async (t) => {
   for (const name of ["start", "end", "search", "key", "exactKey", "filters", "partition", "split"]) {
     assert.throws(() => topic.read({ [name]: undefined }), new RegExp(`${name} is undefined`));
   }
+  assert.throws(() => topic.read({ search: "" }), /search is empty/);
   const filters = [{ value: { tenant: undefined, state: ["open"] } }];
   assert.throws(() => topic.follow({ filters }), /filters\.0\.value\.tenant is undefined/);
   await assert.rejects(topic.splits({ key: undefined }), /key is undefined/);

@@ -103,3 +103,43 @@ test("the timeout also ends a token function that hangs", async (t) => {
 
   await assert.rejects(client.topic("t").write("a"), /credentials .* in time/);
 });
+
+test("a failed write of an array gives back each record that is not stored", async (t) => {
+  const api = await start(t, Array(5000).fill({ error_code: 200 }), refusal(403, { error_code: 40301 }));
+  const records = Array.from({ length: 16_000 }, (_, n) => ({ value: `v${n}` }));
+
+  const error = await failureOf(api.topic.writeAll(records));
+
+  assert.match(error.message, /5000 stored, 11000 refused, 0 unknown.\) Remove/);
+  assert.equal(await api.topic.writeAll(error.records.values()), 11_000);
+  assert.deepEqual(
+    api.values().slice(10_000),
+    records.slice(5000).map(({ value }) => value),
+  );
+});
+
+test("the records behind a bad one are listed, or are said to be not taken", async (t) => {
+  const { topic } = await start(t);
+  const records = [{ value: NaN }, { value: "b" }, { value: "c" }];
+
+  for (const options of [{}, job, { unlessChanged: -1 }]) {
+    await assert.rejects(topic.writeAll(records, options), /0 stored, 3 refused/);
+    await assert.rejects(topic.writeAll(new Set(records), options), /0 stored, 3 refused/);
+    await assert.rejects(topic.writeAll(records.values(), options), /after the first 1 were not taken/);
+  }
+});
+
+test("a producer whose failure no call has thrown fails the process", async (t) => {
+  for (const [end, status] of [
+    ["", 1],
+    ["await new Promise((done) => setTimeout(done, 200)); await producer.close().catch(() => {});", 0],
+  ]) {
+    const api = await start(t, refusal(404, { error_code: 40403 }));
+
+    const { ended } = api.program(`import { Tidemark } from "tidemark";
+      const producer = new Tidemark().topic("t").producer();
+      await producer.send("a"); ${end}`);
+
+    assert.equal((await ended)[1], status);
+  }
+});

@@ -203,7 +203,7 @@ class Topic:
             pages = Pages(self._http, self._path, is_split=True)
             return Records(pages, parse_split(self.name, split), self._encoder.form, on_lost, False, limit)
         if cursor and "to" in query and not newest_first:
-            raise ValueError("A read with a cursor has no end, unless it is newest first.")
+            raise ValueError("A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.")
         first = Cursor(self.name, query, None, {}, True)
         if cursor:
             first = parse_cursor(self.name, cursor, _fixed(query, start, end))
@@ -400,6 +400,8 @@ def _query(
         raise ValueError("filters has no list of patterns. To read without it, leave it out.")
     if _is_given(where=where) and not str(where).strip():
         raise ValueError("where has no condition. To read without it, leave it out.")
+    if search == "":
+        raise ValueError("search is empty. To read without it, leave it out.")
     _is_given(read_committed=read_committed)
     query = {
         "from": for_api(start) if _is_given(start=start) else None,

@@ -6,7 +6,8 @@ import os
 import re
 import time
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from operator import length_hint
 from typing import TYPE_CHECKING, Any
 
 from ._encoder import Encoder, Entry
@@ -97,6 +98,7 @@ class Writer:
         self._has_met_earlier_call = False
         self._is_other_record = False
         self._first_report = b""
+        self._untaken = ""
         self.cause: TidemarkError | None = None
         self._refused: dict[int, str] = {}
         self._unknown: list[int] = []
@@ -235,6 +237,17 @@ class Writer:
         for entry in entries:
             self.fail(entry.number, entry.as_sent(), TidemarkError(f"It was not sent, because {other} has failed."))
 
+    def give_up_rest(self, records: Iterable[Any], rest: Iterator[NewRecord], taken: int) -> int:
+        """Fails the rest of a collection, and returns the number of its records. A generator may have no end."""
+        if not length_hint(records):
+            self._untaken = f" Any records after the first {taken} were not taken from their source."
+            return taken
+        unsent = TidemarkError("It was not sent, because an earlier record has failed.")
+        for record in rest:
+            self.fail(taken, record, unsent)
+            taken += 1
+        return taken
+
     def raise_failure(self, taken: int) -> None:
         if self.cause:
             failure = self._failure(self.cause, taken)
@@ -249,7 +262,8 @@ class Writer:
         refused, unknown = ({}, sorted(self._failed)) if self._has_met_earlier_call else (self._refused, self._unknown)
         doubt = ", but an earlier one with its key may have" if self._may_repeat_a_call else ""
         nothing = f" This call stored nothing{doubt}." if self._own_key and len(refused) == taken else ""
-        return kind(cause, taken, refused, unknown, self._failed, nothing + self._way_on(cause, taken, not unknown))
+        advice = nothing + self._untaken + self._way_on(cause, taken, not unknown)
+        return kind(cause, taken, refused, unknown, self._failed, advice)
 
     def _way_on(self, cause: TidemarkError, taken: int, is_certain: bool) -> str:
         """Names one way on, which stores no record twice."""
@@ -297,9 +311,9 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
     waiting: deque[Entry] = deque()
     taken = size = 0
     bad = None
+    rest = map(encoder.record, records)
     try:
-        for item in records:
-            record = encoder.record(item)
+        for record in rest:
             taken += 1
             try:
                 waiting.append(encoder.entry(taken - 1, record))
@@ -317,6 +331,7 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
         writer.finish(waiting, None)
         writer.raise_failure(taken)
         raise
+    has_stopped = bad or writer.cause
     writer.finish(waiting, bad)
-    writer.raise_failure(taken)
+    writer.raise_failure(writer.give_up_rest(records, rest, taken) if has_stopped else taken)
     return taken

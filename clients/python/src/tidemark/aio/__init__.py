@@ -10,6 +10,7 @@ from collections.abc import AsyncIterable, AsyncIterator, Awaitable, Callable, C
 from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from contextlib import suppress
 from functools import cache
+from operator import length_hint
 from typing import Any, Generic, TypeVar
 
 import tidemark
@@ -145,6 +146,9 @@ class _Source(Iterable[Any]):
         self._is_cancelled = True
         if self._step:
             self._step.cancel()
+
+    def __length_hint__(self) -> int:
+        return length_hint(self._records)
 
     def __iter__(self) -> Iterator[Any]:
         records = self._records

@@ -39,7 +39,7 @@ final class ConditionalWriter extends Writer {
     }
 
     @Override
-    long writeAll(Iterator<?> records, Encoding encoding) {
+    long writeAll(Iterator<?> records, boolean isCollection, Encoding encoding) {
         List<Line> batch = new ArrayList<>();
         while (records.hasNext()) {
             if (batch.size() == MAX_ENTRIES) {
@@ -51,7 +51,7 @@ final class ConditionalWriter extends Writer {
                 batch.add(record.encode(encoding).numbered(batch.size()));
             } catch (IllegalArgumentException e) {
                 refuse(batch.size(), record, e, batch);
-                throwFailure(batch.size() + 1L);
+                throwFailure(giveUp(records, isCollection, batch.size() + 1L));
             }
         }
         if (!batch.isEmpty()) {

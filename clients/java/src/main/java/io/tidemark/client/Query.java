@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Says which records to read, follow or add up. Immutable. */
+/** Says which records to read, follow or add up. Immutable: each method returns a new query. */
 public final class Query {
     /** What decides the records, as the API takes it. */
     private ObjectNode selection = Json.object().put("isolation_level", "read_committed");
@@ -85,11 +85,24 @@ public final class Query {
 
     /** Selects the records with this text in the key, the value or a header. */
     public Query search(String text) {
-        return with(copy -> copy.selection.put("search", given(text, "search")));
+        if (given(text, "search").isEmpty()) {
+            throw new IllegalArgumentException("search is empty. To read without it, leave it out.");
+        }
+        return only("search", text);
+    }
+
+    /** To replace the first value would select records that it has left out. */
+    private Query only(String field, Object value) {
+        JsonNode json = value instanceof JsonNode node ? node : Json.MAPPER.valueToTree(value);
+        if (has(field) && !selection.get(field).equals(json)) {
+            throw new IllegalArgumentException(
+                    "The query already has another " + Splits.optionOf(field) + ". Begin with a query without it.");
+        }
+        return with(copy -> copy.selection.set(field, json));
     }
 
     public Query key(String key) {
-        return with(copy -> copy.selection.put("key", given(key, "key")));
+        return only("key", given(key, "key"));
     }
 
     /** Selects the records that were written with this key, such as bytes, a number or {@link TopicRecord#key()}. */
@@ -103,8 +116,7 @@ public final class Query {
 
     /** Selects only the bytes that {@code write} stores for this key. {@code key} also finds other spellings. */
     public Query exactKey(Object key) {
-        return with(copy ->
-                copy.selection.put("exact_key", Base64.getEncoder().encodeToString(stored(given(key, "exactKey")))));
+        return only("exact_key", Base64.getEncoder().encodeToString(stored(given(key, "exactKey"))));
     }
 
     private static byte[] stored(Object key) {
@@ -112,12 +124,18 @@ public final class Query {
                 .orElseThrow(() -> new IllegalArgumentException("A read cannot select the records without a key."));
     }
 
-    /** @param conditions as the command {@code read --where} takes them, such as "city=Oslo and sum>100" */
+    /** @param conditions as the command {@code read --where} takes them, such as "city=Oslo and sum>100". Those of earlier calls hold too. */
     public Query where(String conditions) {
         if (given(conditions, "where").isBlank()) {
             throw new IllegalArgumentException("where has no condition. To read without it, leave it out.");
         }
-        return with(copy -> copy.selection.put("where", conditions));
+        JsonNode earlier = selection.path("where");
+        if (earlier.isTextual()) {
+            return with(copy -> copy.selection.putArray("where").add(earlier).add(conditions));
+        }
+        return earlier.isArray()
+                ? with(copy -> copy.selection.withArrayProperty("where").add(conditions))
+                : only("where", conditions);
     }
 
     /** @param json patterns as for a subscription, such as <code>[{"value":{"city":["Oslo"]}}]</code> */
@@ -128,7 +146,7 @@ public final class Query {
                 throw new IllegalArgumentException(
                         "filters has no list of patterns. To read without it, leave it out.");
             }
-            return with(copy -> copy.selection.set("filters", patterns));
+            return only("filters", patterns);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("The filters are not JSON: " + e.getOriginalMessage(), e);
         }
@@ -140,7 +158,7 @@ public final class Query {
     }
 
     public Query partition(int partition) {
-        return with(copy -> copy.selection.put("partition", partition));
+        return only("partition", partition);
     }
 
     /** Only for {@code read}. With the {@link #cursor} of such a read, it goes on with the older records. */
@@ -256,7 +274,8 @@ public final class Query {
             throw new IllegalArgumentException("Only follow takes the start \"latest\".");
         }
         if (cursor.isPresent() && selection.has("to") && !selection.has("order")) {
-            throw new IllegalArgumentException("A read with a cursor has no end, unless it is newest first.");
+            throw new IllegalArgumentException(
+                    "A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.");
         }
     }
 

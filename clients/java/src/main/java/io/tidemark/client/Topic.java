@@ -12,8 +12,8 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -158,7 +158,7 @@ public final class Topic {
     /** Stores a value, a {@link NewRecord} or a copy of a {@link TopicRecord}, or throws a {@link WriteException}. */
     public Position write(@Nullable Object value) {
         Writer writer = newWriter();
-        writer.writeAll(List.of(NewRecord.of(value)).iterator(), encoding);
+        writer.writeAll(List.of(NewRecord.of(value)).iterator(), /* isCollection= */ true, encoding);
         return writer.position();
     }
 
@@ -173,15 +173,12 @@ public final class Topic {
             throw new IllegalArgumentException(
                     "writeAll takes many records, such as a list, a JSON array or Files.lines(path). For one, call write.");
         }
-        return writeAll(records.iterator());
+        return newWriter()
+                .writeAll(records.iterator(), records instanceof Collection || records instanceof JsonNode, encoding);
     }
 
     public long writeAll(Stream<?> records) {
-        return writeAll(records.iterator());
-    }
-
-    private long writeAll(Iterator<?> records) {
-        return newWriter().writeAll(records, encoding);
+        return newWriter().writeAll(records.iterator(), /* isCollection= */ false, encoding);
     }
 
     /** Returns a producer, whose records wait up to 20 ms for others. Close it. */

@@ -51,6 +51,7 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     private boolean hasKeyOtherRecords;
     private OptionalLong culprit = OptionalLong.empty();
     private boolean isOtherRecord;
+    private String untaken = "";
 
     /** @param batchBytes fixes the size of the requests */
     record Requests(boolean sendsKeys, Optional<String> ownKey, OptionalInt batchBytes) {}
@@ -72,7 +73,7 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     }
 
     /** Returns the number of records. */
-    long writeAll(Iterator<?> records, Encoding encoding) {
+    long writeAll(Iterator<?> records, boolean isCollection, Encoding encoding) {
         Deque<Line> waiting = new ArrayDeque<>();
         long taken = 0;
         long size = 0;
@@ -97,12 +98,25 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
                     size = sizeOf(waiting);
                 }
             }
+            if (cause.isPresent()) {
+                taken = giveUp(records, isCollection, taken);
+            }
         } finally {
             // If the iterator has failed, the caller can rely on what it has given, unless this throws.
             store(waiting);
             throwFailure(taken);
         }
         return taken;
+    }
+
+    /** Fails the rest of a collection, and returns the number of its records. A stream may have no end. */
+    long giveUp(Iterator<?> rest, boolean isCollection, long taken) {
+        untaken = isCollection ? "" : " Any records after the first " + taken + " were not taken from their source.";
+        long number = taken;
+        while (isCollection && rest.hasNext()) {
+            fail(number++, NewRecord.of(rest.next()), UNSENT);
+        }
+        return number;
     }
 
     Position position() {
@@ -153,7 +167,7 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
         boolean hasOwnKey = settings.ownKey().isPresent();
         String doubt = mayRepeatACall ? ", but an earlier one with its key may have" : "";
         String nothing = hasOwnKey && certain.size() == taken ? " This call stored nothing" + doubt + "." : "";
-        return failure(first, taken, certain, nothing + wayOn(first, taken, certain.size() == failed.size()));
+        return failure(first, taken, certain, nothing + untaken + wayOn(first, taken, certain.size() == failed.size()));
     }
 
     /** Names one way on, which stores no record twice. */

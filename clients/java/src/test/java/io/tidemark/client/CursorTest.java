@@ -33,15 +33,40 @@ final class CursorTest {
     @Test
     void optionsThatContradictTheCursorAreNamed() {
         Query first = Query.all().start("-1h").partition(0).filters("[{\"key\":[1.50]}]");
-        Query again = first.cursor(api.topic.read(first).cursor());
+        Query again = Query.all().cursor(api.topic.read(first).cursor());
 
         assertThat(api.topic
-                        .read(again.start("now").filters("[{\"key\":[1.5]}]"))
+                        .read(again.start("now").partition(0).filters("[{\"key\":[1.5]}]"))
                         .cursor())
                 .isNotEmpty();
         assertThatThrownBy(() -> api.topic.read(
                         again.partition(1).search("k").start(Instant.now().plusSeconds(1))))
-                .hasMessageContaining("differs in: partition, search, start.");
+                .hasMessageContaining("differs in: filters, partition, search, start.");
+    }
+
+    @Test
+    void laterConditionsJoinTheFirst() {
+        Query query = Query.all().where("a=1").where("b=2 or c=3").where("d=4");
+
+        assertThat(query.firstCursor("t", false).query().path("where")).hasToString("[\"a=1\",\"b=2 or c=3\",\"d=4\"]");
+    }
+
+    @Test
+    void secondValueOfASelectionIsRefusedUnlessItIsEqual() {
+        Query query =
+                Query.all().search("a").key("a").exactKey("a").filters("[{}]").partition(1);
+
+        query.search("a").key("a").exactKey("a").filters("[ {} ]").partition(1);
+        assertThatThrownBy(() -> query.search("b")).hasMessageContaining("another search");
+        assertThatThrownBy(() -> query.key(7)).hasMessageContaining("another key");
+        assertThatThrownBy(() -> query.exactKey("b")).hasMessageContaining("another exactKey");
+        assertThatThrownBy(() -> query.filters("[{},{}]")).hasMessageContaining("another filters");
+        assertThatThrownBy(() -> query.partition(2)).hasMessageContaining("another partition");
+    }
+
+    @Test
+    void emptySearchIsRefused() {
+        assertThatThrownBy(() -> Query.all().search("")).hasMessageContaining("search is empty");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,32 @@ final class RetriesTest {
 
         assertThat(error.unknown()).containsExactly(0L);
         assertThat(api.requests).hasSize(2);
+    }
+
+    @Test
+    void failedWriteOfACollectionListsEachRecordAndOfAStreamNamesTheRest() {
+        List<String> values = IntStream.range(0, 16_000).mapToObj(n -> "v" + n).toList();
+        api.answer(200, "{'error_code':200,'partition_id':0,'offset':0}\n".repeat(5_000));
+        api.answer(403, "{'error_code':40301}");
+        api.answer(403, "{'error_code':40301}");
+
+        WriteException ofList = catchThrowableOfType(WriteException.class, () -> api.topic.writeAll(values));
+
+        assertThat(ofList).hasMessageContaining("5000 stored, 11000 refused").hasMessageNotContaining("not taken");
+        assertThat(catchThrowableOfType(WriteException.class, () -> api.topic.writeAll(values.stream())))
+                .hasMessageContaining("5000 refused, 0 unknown.) Any records after the first 5000 were not taken");
+        assertThat(api.topic.writeAll(ofList.records().values())).isEqualTo(11_000);
+        assertThat(api.lastValue()).isEqualTo("v15000");
+    }
+
+    @Test
+    void recordsBehindOneThatCannotBeEncodedAreListed() {
+        for (Topic topic : List.of(job, api.topic.unlessChanged(-1))) {
+            WriteException error =
+                    catchThrowableOfType(WriteException.class, () -> topic.writeAll(List.of("a", "\ud83c", "c")));
+
+            assertThat(error.records()).containsOnlyKeys(0L, 1L, 2L);
+        }
     }
 
     @Test
