@@ -19,7 +19,8 @@ import java.util.List;
 public final class Rehearsal {
     /** It passes for a list of clusters, of topics, and of records. */
     private static final String ANSWER = """
-        {"data": [{"cluster_id": "c", "topic_name": "t", "offset": 0, "value": {"type": "STRING", "data": "{}"}}]}""";
+        {"kind": "KafkaRecordPage",
+         "data": [{"cluster_id": "c", "topic_name": "t", "offset": 0, "value": {"type": "STRING", "data": "{}"}}]}""";
 
     private Rehearsal() {}
 
