@@ -40,26 +40,27 @@ QUESTIONS: list[tuple[str, str, dict[str, Any], str]] = [
         {"where": "level=ERROR", "numbers": "ms"},
         "SELECT avg(ms), count(*) FROM {} WHERE level = 'ERROR'",
     ),
-    ("count for each of 40,000 users", "plain", {"group_by": "user"}, "SELECT user, count(*) FROM {} GROUP BY ALL"),
+    ("count for each of 60,000 users", "plain", {"group_by": "user"}, "SELECT user, count(*) FROM {} GROUP BY ALL"),
 ]
 
 
 def write_files() -> None:
     """Writes ten minutes of a log with lines of about 300 bytes."""
-    chance = random.Random(1)
+    chance = random.Random(2)
     words = ["request", "served", "from", "cache", "after", "retry", "upstream", "timeout", "for", "tenant"]
     lines = MEGABYTES * 10**6 // 300
     with FILES["plain"].open("w") as file:
         for n in range(lines):
             line = {
                 "time": datetime.fromtimestamp(1779235200 + 600 * n / lines, UTC).isoformat(timespec="milliseconds"),
-                "level": "ERROR" if chance.random() < 0.001 else "INFO",
-                "service": chance.choice(["checkout", "search", "login", "cart"]),
                 "trace": f"{chance.getrandbits(128):032x}",
-                "user": f"u{chance.randrange(40_000)}",
-                "http": {"method": "GET", "path": f"/v1/orders/{chance.randrange(10**6)}", "status": 200},
-                "ms": round(chance.expovariate(0.02), 2),
-                "message": " ".join(chance.choices(words, k=11)),
+                "message": " ".join(chance.choices(words, k=chance.randrange(4, 18))),
+                "ms": round(chance.lognormvariate(3, 1), 3),
+                "level": "ERROR" if chance.random() < 0.001 else "INFO",
+                "client": {"ip": f"10.0.{chance.randrange(256)}.{chance.randrange(256)}", "port": chance.randrange(2**16)},
+                **({"tags": ["canary", "eu"]} if chance.random() < 0.3 else {}),
+                "user": f"user-{chance.randrange(60_000)}",
+                "service": chance.choice(["checkout", "search", "login", "cart", "payments", "mail"]),
             }
             file.write(json.dumps(line, separators=(",", ":")) + "\n")
     subprocess.run([Path(sys.executable).with_name("zstd"), "-q", FILES["plain"]], check=True)

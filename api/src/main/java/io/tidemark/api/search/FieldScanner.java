@@ -17,6 +17,7 @@ import io.tidemark.schemas.record.RecordPart;
 import io.tidemark.schemas.record.ValueType;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds some fields in each record. They mean what they mean in an {@link EventFilter}. Used by one thread. */
+/**
+ * Finds some fields in each record. They mean what they mean in an {@link EventFilter}. The loops of each record have no
+ * iterator, because the quick compiler would allocate it. Used by one thread.
+ */
 final class FieldScanner {
     private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08\\x0e-\\x1a]");
 
@@ -82,10 +86,13 @@ final class FieldScanner {
 
     /** Gives each field the values of this record. Returns false if it cannot be decoded, or is beyond a limit. */
     boolean read(StoredRecord record) {
-        fields.forEach(FieldValue::clear);
+        for (int i = 0; i < fields.size(); i++) {
+            fields.get(i).clear();
+        }
         unread = Optional.empty();
         steps = 0;
-        for (RecordHeader header : headers.later().isEmpty() ? List.<RecordHeader>of() : record.headers()) {
+        for (int i = 0; !headers.later().isEmpty() && i < record.headers().size(); i++) {
+            RecordHeader header = record.headers().get(i);
             Place place = headers.later().get(header.name());
             if (place != null && header.value().isPresent()) {
                 addText(place, Condition.textOf(text(header.value().get())));
@@ -171,7 +178,8 @@ final class FieldScanner {
         while (first == JsonToken.START_ARRAY && json.nextToken() != JsonToken.END_ARRAY) {
             scan(json, place, type.element(), /* isElement= */ true);
         }
-        for (FieldValue field : place.fields()) {
+        for (int i = 0; i < place.fields().size(); i++) {
+            FieldValue field = place.fields().get(i);
             if (field.isSummed ? first == JsonToken.START_ARRAY : isElement) {
                 continue;
             }
@@ -192,7 +200,7 @@ final class FieldScanner {
 
     private void scanObject(JsonParser json, Place place, ValueType type, boolean isElement) throws IOException {
         // The JSON of Protobuf leaves out a field with its zero.
-        Map<String, Place> unseen = type.equals(ValueType.ANY) ? Map.of() : new HashMap<>(place.later());
+        Map<String, Place> unseen = type.equals(ValueType.ANY) ? Collections.emptyMap() : new HashMap<>(place.later());
         for (String name; (name = json.nextFieldName()) != null; ) {
             Place inner = place.later().get(name);
             json.nextToken();

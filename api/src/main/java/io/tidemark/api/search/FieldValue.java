@@ -76,10 +76,11 @@ final class FieldValue {
     /** Adds the number that a schema means by a value, or else its last spelling. The number for Infinity only has an order. */
     void add(String text, boolean isQuoted, ValueType type) {
         Value value = new Value(text, isQuoted);
-        for (String other :
-                type.equals(ValueType.ANY) ? List.<String>of() : type.spellings(isQuoted ? '"' + text + '"' : text)) {
-            boolean isMeant = other.startsWith("\"") ? value.isQuoted() : !other.contains("1e999");
-            value = isMeant ? new Value(Comparison.unquoted(other), other.startsWith("\"")) : value;
+        if (!type.equals(ValueType.ANY)) {
+            for (String other : type.spellings(isQuoted ? '"' + text + '"' : text)) {
+                boolean isMeant = other.startsWith("\"") ? value.isQuoted() : !other.contains("1e999");
+                value = isMeant ? new Value(Comparison.unquoted(other), other.startsWith("\"")) : value;
+            }
         }
         if (isSummed) {
             addNumber(value, type);

@@ -1,9 +1,6 @@
 package io.tidemark.api.search;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.api.search.FieldValue.Total;
@@ -17,6 +14,7 @@ import io.tidemark.schemas.record.RecordDecoder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +37,9 @@ public final class Summary implements RecordFilter, AutoCloseable {
     private static final int STEP_BYTES = 512 << 10;
 
     /** The most bytes for a group or a part of it in the answer of a function, which escapes JSON. */
-    private static final int PART_BYTES = 110;
+    private static final int GROUP_BYTES = 80;
 
+    private static final int PART_BYTES = 110;
     private static final int HEAP_PER_BYTE = 4;
 
     private final String id;
@@ -50,16 +49,19 @@ public final class Summary implements RecordFilter, AutoCloseable {
     private final List<FieldValue> lasts;
     private final FieldScanner scanner;
     private final long maxBytes;
-    private final Map<List<@Nullable Object>, Group> groups = new HashMap<>();
+    /** By the start of a unit, or null. Then by the list of names; a single name is faster without a list. */
+    private final Map<@Nullable Long, Map<@Nullable Object, Group>> groups = new HashMap<>();
+
     private final List<LostOffsets> tooLarge = new ArrayList<>();
     private Optional<Example> unread = Optional.empty();
     private long sizeBytes;
     private long spareBytes;
+    private Map<@Nullable Object, Group> inUnit = new HashMap<>();
     private long unitFromMs;
     private long unitToMs;
 
     private final class Group {
-        final Total[] totals = numbers.stream().map(any -> Total.NONE).toArray(Total[]::new);
+        final Total[] totals = new Total[numbers.size()];
         long count;
         Last last = Last.NONE;
     }
@@ -134,15 +136,14 @@ public final class Summary implements RecordFilter, AutoCloseable {
 
     /** Returns false, and adds nothing, if a name or the last values are too long. */
     private boolean add(int partition, StoredRecord record) {
-        @Nullable Object[] key = new Object[names.size() + 1];
-        key[0] = units.isEmpty() || record.timestampMs() < 0 ? null : unitOf(record.timestampMs());
+        @Nullable String[] key = new String[names.size()];
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i).name();
             if (names.get(i).chars > FieldValue.MAX_CHARS
                     || (name != null && name.length() > FieldValue.MAX_NAME_CHARS)) {
                 return false;
             }
-            key[i + 1] = name;
+            key[i] = name;
         }
         long lastChars = lasts.isEmpty()
                 ? 0
@@ -150,11 +151,14 @@ public final class Summary implements RecordFilter, AutoCloseable {
         if (lastChars > FieldValue.MAX_CHARS) {
             return false;
         }
-        Group group = groups.computeIfAbsent(Arrays.asList(key), any -> new Group());
-        sizeBytes += group.count++ > 0
-                ? 0
-                : bytesOf(Arrays.asList(key).subList(1, key.length))
-                        + PART_BYTES * (numbers.size() + (lasts.isEmpty() ? 1 : 2));
+        Group group = groupsAt(record.timestampMs())
+                .computeIfAbsent(key.length == 1 ? key[0] : Arrays.asList(key), any -> new Group());
+        if (group.count++ == 0) {
+            Arrays.fill(group.totals, Total.NONE);
+            sizeBytes += bytesOf(Arrays.asList(key))
+                    + GROUP_BYTES
+                    + PART_BYTES * (numbers.size() + (lasts.isEmpty() ? 0 : 1));
+        }
         for (int i = 0; i < numbers.size(); i++) {
             Total before = group.totals[i];
             group.totals[i] = before.plus(numbers.get(i).total);
@@ -173,9 +177,9 @@ public final class Summary implements RecordFilter, AutoCloseable {
     }
 
     /** Returns the most bytes of these texts as strings in JSON that a function escapes once more. */
-    private static long bytesOf(List<? extends @Nullable Object> texts) {
+    private static long bytesOf(List<? extends @Nullable String> texts) {
         long bytes = 0;
-        for (Object each : texts) {
+        for (String each : texts) {
             String text = String.valueOf(each);
             bytes += 5;
             for (int i = 0; i < text.length(); i++) {
@@ -186,12 +190,16 @@ public final class Summary implements RecordFilter, AutoCloseable {
         return bytes;
     }
 
-    private Long unitOf(long timeMs) {
+    private Map<@Nullable Object, Group> groupsAt(long timeMs) {
+        if (units.isEmpty() || timeMs < 0) {
+            return groups.computeIfAbsent(null, any -> new HashMap<>());
+        }
         if (timeMs < unitFromMs || timeMs >= unitToMs) {
             unitFromMs = units.orElseThrow().startOfBucket(timeMs);
             unitToMs = units.orElseThrow().endFor(unitFromMs, unitFromMs);
+            inUnit = groups.computeIfAbsent(unitFromMs, any -> new HashMap<>(2));
         }
-        return unitFromMs;
+        return inUnit;
     }
 
     @Override
@@ -208,35 +216,47 @@ public final class Summary implements RecordFilter, AutoCloseable {
     public void write(JsonGenerator json) throws IOException {
         RangePageJson.writeOffsets(json, "too_large", tooLarge);
         json.writeArrayFieldStart("groups");
-        for (Map.Entry<List<@Nullable Object>, Group> group : groups.entrySet()) {
-            json.writeTree(json(group.getKey(), group.getValue()));
+        for (var unit : groups.entrySet()) {
+            for (var group : unit.getValue().entrySet()) {
+                write(json, unit.getKey(), group.getKey(), group.getValue());
+            }
         }
         json.writeEndArray();
     }
 
-    private ObjectNode json(List<@Nullable Object> key, Group group) {
-        ObjectNode json = StrictJsonMapper.object();
-        Optional.ofNullable((Long) key.get(0)).ifPresent(timeMs -> json.put("time", timeMs));
-        ArrayNode totals = json.putPOJO("group", key.subList(1, key.size()))
-                .put("count", group.count)
-                .putArray("numbers");
+    private void write(JsonGenerator json, @Nullable Long timeMs, @Nullable Object key, Group group)
+            throws IOException {
+        json.writeStartObject();
+        if (timeMs != null) {
+            json.writeNumberField("time", timeMs);
+        }
+        json.writeArrayFieldStart("group");
+        for (Object name : key instanceof List<?> all ? all : Collections.singleton(key)) {
+            json.writeString((String) name);
+        }
+        json.writeEndArray();
+        json.writeNumberField("count", group.count);
+        json.writeArrayFieldStart("numbers");
         for (Total total : group.totals) {
-            ObjectNode entry = totals.addObject().put("count", total.count());
+            json.writeStartObject();
+            json.writeNumberField("count", total.count());
             if (total.count() > 0) {
-                entry.put("sum", FieldValue.text(total.sum()))
-                        .put("min", FieldValue.text(total.min()))
-                        .put("max", FieldValue.text(total.max()));
+                json.writeStringField("sum", FieldValue.text(total.sum()));
+                json.writeStringField("min", FieldValue.text(total.min()));
+                json.writeStringField("max", FieldValue.text(total.max()));
             }
+            json.writeEndObject();
         }
+        json.writeEndArray();
         if (!lasts.isEmpty()) {
-            Last last = group.last;
-            json.putObject("last")
-                    .put("timestamp", last.timeMs())
-                    .put("partition_id", last.partition())
-                    .put("offset", last.offset())
-                    .putPOJO("values", last.values());
+            json.writeObjectFieldStart("last");
+            json.writeNumberField("timestamp", group.last.timeMs());
+            json.writeNumberField("partition_id", group.last.partition());
+            json.writeNumberField("offset", group.last.offset());
+            json.writePOJOField("values", group.last.values());
+            json.writeEndObject();
         }
-        return json;
+        json.writeEndObject();
     }
 
     @Override

@@ -313,7 +313,7 @@ abstract class StatsTest {
 
     @Test
     void pageEndsEarlyIfNoMemoryIsSpare() {
-        append(IntStream.range(0, 15_000).mapToObj(i -> record(i, "k" + i, "{}")));
+        append(IntStream.range(0, 20_000).mapToObj(i -> record(i, "k" + i, "{}")));
         String question = "'stats':{'group_by':['key']}";
         assertThat(pages(question)).hasSize(1);
         long spare = WorkMemory.PROCESS.spareBytes();
@@ -321,7 +321,7 @@ abstract class StatsTest {
         try {
             assertThat(pages(question).stream().map(page -> page.path("groups").size()))
                     .hasSize(4)
-                    .allMatch(size -> size < 4_600);
+                    .allMatch(size -> size < 6_000);
         } finally {
             WorkMemory.PROCESS.releaseSpare(spare);
         }
