@@ -245,7 +245,9 @@ export class Topic<V = unknown> {
     }
     const query = rangeOf(options);
     if (options.cursor && query.to !== undefined && !query.order) {
-      throw new RangeError("A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.");
+      throw new RangeError(
+        "A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.",
+      );
     }
     return this.#records(query, null, options, false);
   }

@@ -203,7 +203,9 @@ class Topic:
             pages = Pages(self._http, self._path, is_split=True)
             return Records(pages, parse_split(self.name, split), self._encoder.form, on_lost, False, limit)
         if cursor and "to" in query and not newest_first:
-            raise ValueError("A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.")
+            raise ValueError(
+                "A read with a cursor has no end, unless it is newest first. To page a range, read it newest first."
+            )
         first = Cursor(self.name, query, None, {}, True)
         if cursor:
             first = parse_cursor(self.name, cursor, _fixed(query, start, end))
