@@ -110,7 +110,7 @@ final class FieldScanner {
         Optional<Bytes> decoded = withSchema.flatMap(Decoded::json);
         // A binary key can begin like the id of a schema by chance. So the whole part still has a name.
         if (withSchema.isPresent() && decoded.isEmpty() && !root.later().isEmpty()) {
-            noteUnread(root, "(cannot be decoded: " + withSchema.get().error().orElseThrow() + ")");
+            noteUnread(name, "(cannot be decoded: " + withSchema.get().error().orElseThrow() + ")");
             return false;
         }
         part = decoded.orElse(name.of(record).get());
@@ -126,7 +126,7 @@ final class FieldScanner {
                 addText(root, text(part));
             }
             if ((first == null || first.isScalarValue()) && !root.later().isEmpty()) {
-                noteUnread(root, text(part).strip());
+                noteUnread(name, text(part).strip());
             }
             return true;
         } catch (StreamConstraintsException e) {
@@ -134,9 +134,9 @@ final class FieldScanner {
         }
     }
 
-    private void noteUnread(Place root, String text) {
+    private void noteUnread(RecordPart name, String text) {
         if (!text.isEmpty() && !text.equals("null")) {
-            unread = Optional.of(new Example(root == key ? "key" : "value", text, "number"));
+            unread = Optional.of(new Example(name == RecordPart.KEY ? "key" : "value", text, "number"));
         }
     }
 
