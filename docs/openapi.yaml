@@ -5496,7 +5496,7 @@ components:
       type: object
       properties:
         by: {type: [string, "null"], enum: [minute, hour, day, week, month, year, null]}
-        zone: {type: [string, "null"], description: "of `by`, such as `Europe/Oslo` or `-05:00`; UTC by default"}
+        zone: {type: [string, "null"], description: "such as `Europe/Oslo` or `-05:00`: of `by`, and of a `from` or `to` without an offset; UTC by default"}
         group_by:
           $ref: "#/components/schemas/StatsFields"
         numbers:
@@ -5553,6 +5553,7 @@ components:
           format: int64
           minimum: 0
         - $ref: "#/components/schemas/TimestampText"
+        - {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9:.]+$", description: only with a `zone` in `stats`}
         - type: "null"
     RecordPage:
       type: object
@@ -5600,6 +5601,10 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/StatsGroup"
+        without_number:
+          description: only with `stats`; for each field of `numbers`, how many records of this page's groups have no number in it
+          type: array
+          items: {type: integer, format: int64, minimum: 0}
         too_large:
           description: only with `stats`; the records that are in no group, because they or their names are too large, or because their schema cannot decode them
           type: array

@@ -1218,6 +1218,27 @@ class Stats(Case):
             self.assertEqual(any(each.headers.get("priority") for each in self.proxy.requests), has_splits)
         self.assertRegex(self.warnings("stats", query=query), "2 .*could not be added.*n/a")
 
+    def test_range_without_a_zone_is_in_that_of_the_question(self):
+        self.create()
+        self.write_json("{}", "{}", "{}")
+        tokyo = {"by": "day", "zone": "Asia/Tokyo"}
+
+        for start, end, count in ("2026-05-21", "2026-05-22", 3), ("2026-05-21 01:01", at(2), 1):
+            found = self.do("stats", query={"start": start, "end": end} | tokyo)
+            self.assertEqual(found["groups"], [[1779289200000, count]])
+        self.assertEqual(self.do("stats", query={"end": "2026-05-21"})["groups"], [[None, 3]])
+        self.fails("not a clear time", "stats", query={"start": "2026-05-21 01:01"})
+
+    def test_field_that_no_record_has_is_named(self):
+        self.create()
+        self.write_json('{"n":0,"g":""}', "{}", '{"n":0}')
+
+        for option in "group_by", "numbers", "last":
+            said = str(self.warnings("stats", query={option: ["n", "tmep"]}))
+            self.assertIn("has a value for the field tmep.", said)
+            self.assertNotIn("field n.", said)
+        self.assertFalse(self.warnings("stats", query={"numbers": ["n"], "where": "n=1"}))
+
     def test_where_selects_in_stats_reads_and_splits_and_no_record_gives_the_count_0(self):
         self.create()
         self.write_json('{"city":"Oslo"}', '{"city":"Rome"}')

@@ -1,5 +1,6 @@
 import asyncio
 import threading
+from datetime import date, datetime
 from decimal import Decimal
 
 import pytest
@@ -18,6 +19,39 @@ def test_asyncio_merges_the_pages(api):
     (found,) = asyncio.run(aio.Tidemark(api.url).topic("t").stats(numbers="n"))
 
     assert (found.count, found.numbers["n"].sum) == (2, Decimal("0.3"))
+
+
+@pytest.mark.parametrize(
+    ("zone", "shown"),
+    [
+        ("Europe/Oslo", "00:00+01:00"),
+        ("europe/oslo", "00:00+01:00"),
+        ("+01", "00:00+01:00"),
+        ("UTC+5:30", "04:30+05:30"),
+    ],
+)
+def test_time_of_a_group_is_in_the_zone_of_the_question(api, topic, zone, shown):
+    api.answers.append(page(groups=[group("1", time=1767222000000)]))
+
+    (found,) = topic.stats(by="month", zone=zone, numbers="n")
+
+    assert found.time.isoformat(" ", "minutes") == f"2026-01-01 {shown}"
+
+
+def test_both_groups_of_a_repeated_hour_have_times_that_differ(api, topic):
+    api.answers.append(page(groups=[group("1", time=1792886400000 + hour * 3_600_000) for hour in range(3)]))
+
+    times = [each.time for each in topic.stats(by="hour", zone="Europe/Oslo", numbers="n")]
+
+    assert [time.hour for time in sorted(set(times))] == [2, 2, 3]
+
+
+def test_date_and_naive_datetime_go_to_the_api_without_a_zone(api, topic):
+    api.answers.append(page(groups=[]))
+
+    topic.stats(date(2026, 10, 25), datetime.fromisoformat("2026-10-26 12:00"), zone="Europe/Oslo")
+
+    assert [api.requests[0].documents[0][end] for end in ("from", "to")] == ["2026-10-25", "2026-10-26 12:00:00"]
 
 
 def test_time_after_the_year_9999_is_refused_with_the_cure(api, topic):

@@ -15,7 +15,7 @@ import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord
 import { compareSettings } from "./settings.js";
 import { findSplits, parseSplit, type Splits } from "./splits.js";
 import { type Question, type Stats, StatsRead } from "./stats.js";
-import { durationMs, forApi, moves, type Time, timeMs } from "./times.js";
+import { durationMs, forApi, localText, moves, type Time, timeMs } from "./times.js";
 import { type Many, Writer } from "./write.js";
 
 export interface TopicOptions {
@@ -265,7 +265,11 @@ export class Topic<V = unknown> {
     const options = checkedOptions("stats", given, ["start", "end", ...SELECTION, ...QUESTION, "onLost", "signal"]);
     requireValues(given);
     const pages = (settings: PageSettings): Pages => new Pages(this.#http, this.#path, settings);
-    return new StatsRead(pages, this.name, this.#checked(rangeOf(options)), options).read();
+    // The API reads these in the zone of the question.
+    const [from, to] = options.zone ? [options.start, options.end].map(localText) : [];
+    const range = rangeOf({ ...options, start: from ? undefined : options.start, end: to ? undefined : options.end });
+    const query = this.#checked({ ...range, from: from ?? range.from, to: to ?? range.to });
+    return new StatsRead(pages, this.name, query, options).read();
   }
 
   /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those; await its `ready`. */

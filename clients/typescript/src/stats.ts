@@ -11,7 +11,7 @@ import { planTokens } from "./splits.js";
 /** Fields are named as in conditions. */
 export interface Question {
   by?: "minute" | "hour" | "day" | "week" | "month" | "year";
-  /** The zone of `by`, such as "Europe/Oslo". It is UTC by default. */
+  /** Such as "Europe/Oslo", for `by`, and for a `start` or `end` that names no zone. Without it, units and dates are in UTC. */
   zone?: string;
   groupBy?: string | readonly string[];
   /** The fields to add up. */
@@ -114,10 +114,19 @@ export class StatsRead {
     if (this.#example) {
       warn(
         `In ${this.#topic}, ${this.#uncompared} of the records have a value that could not be added or compared, such as` +
-          ` ${toJson(this.#example.value)} in ${this.#example.field}. A sum leaves out that value, and a condition its record.`,
+          ` ${toJson(this.#example.value)} in ${this.#example.field}. A sum takes only numbers, and a record counts only if it` +
+          " meets the conditions. To see such values, group by that field, or ask for its last value.",
       );
     }
     const groups = [...this.#groups.values()].sort(inOrder).map((part) => this.#group(part));
+    const counted = groups.filter((group) => group.count);
+    for (const part of ["names", "numbers", "last"] as const) {
+      for (const field of Object.keys(counted[0]?.[part] ?? {})) {
+        if (counted.every((group) => group[part][field] === null)) {
+          warn(`In ${this.#topic}, no group has a value for the field ${field}.`);
+        }
+      }
+    }
     return Object.assign(groups, { uncompared: this.#uncompared, heldBack: heldBackOf(first) });
   }
 

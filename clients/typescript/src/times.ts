@@ -50,6 +50,10 @@ export function timeMs(time: Time): number {
 export const moves = (time: Time | undefined): boolean =>
   typeof time === "string" && !CALENDAR.test(time.trim().toLowerCase());
 
+/** Returns the text of a date or a time that names no zone. */
+export const localText = (time: Time | undefined): string | undefined =>
+  typeof time === "string" ? /^\d{4}-\d\d-\d\d([Tt ][\d:.]+)?$/.exec(time.trim())?.[0] : undefined;
+
 function fromText(text: string): number {
   const calendar = CALENDAR.exec(text.toLowerCase());
   if (calendar) {

@@ -21,7 +21,7 @@ from ._read import OnLost, Records
 from ._records import Form, Headers, NewRecord, Position, checked_form, to_base64, to_bytes
 from ._settings import compare_settings
 from ._splits import Splits, find_splits, parse_split
-from ._stats import Stats, StatsRead
+from ._stats import Stats, StatsRead, local_range
 from ._times import Time, duration_ms, for_api, moves, time_ms
 from ._write import Writer
 
@@ -237,7 +237,7 @@ class Topic:
         end: Time = _ALL,
         *,
         by: Literal["minute", "hour", "day", "week", "month", "year"] | None = None,
-        zone: str = "UTC",
+        zone: str | None = None,
         group_by: str | Sequence[str] = (),
         numbers: str | Sequence[str] = (),
         last: str | Sequence[str] = (),
@@ -256,13 +256,16 @@ class Topic:
         """Adds up what `read` would give, in one group for each unit `by` and each value of the fields `group_by`.
 
         `numbers` names the fields to add up, and `last` those to take from the record with the greatest timestamp.
+        `zone` applies to `by`, and to a `start` or `end` that names none. Without it, units and dates are in UTC.
         A large range runs in as many threads as the API allows, or in `max_parallel`. More than `max_groups` are an error.
         """
         keys = self._keys(key, exact_key)
-        query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
+        local = local_range(start, end) if zone else {}
+        start, end = _ALL if "from" in local else start, _ALL if "to" in local else end
+        query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed) | local
         lists = {"group_by": group_by, "numbers": numbers, "last": last}
         fields = {name: [given] if isinstance(given, str) else list(given) for name, given in lists.items()}
-        query |= _end_and_order(end, False) | {"stats": {"by": by, "zone": str(zone), **fields}}
+        query |= _end_and_order(end, False) | {"stats": {"by": by, "zone": str(zone) if zone else None, **fields}}
         return StatsRead(self._http, self._path, self.name, query, max_groups, on_lost).read(max_parallel)
 
     def follow(

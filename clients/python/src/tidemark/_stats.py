@@ -6,7 +6,7 @@ import json
 import re
 import threading
 from collections.abc import Iterable
-from datetime import datetime, timedelta, timezone
+from datetime import date, datetime, timedelta, timezone, tzinfo
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ._errors import RecordsLost, TidemarkError
@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _NUMBER = r"-?[0-9]{1,100}(\.[0-9]{1,100})?"
+_LOCAL_TIME = r"\d{4}-\d\d-\d\d([Tt ][\d:.]+)?"
 _LOSSES = {
     "lost": "were deleted before the read reached them",
     "too_large": "are too large, cannot be decoded, or have too long a name for a group",
@@ -47,7 +48,7 @@ class Group(NamedTuple):
     """The records that have one time and the same names. Each dict has the fields that the call has named."""
 
     time: datetime | None
-    """The start of the unit, in UTC."""
+    """The start of the unit, in the zone of the call."""
     names: dict[str, str | None]
     count: int  # type: ignore[assignment]
     numbers: dict[str, Numbers | None]
@@ -82,6 +83,7 @@ class StatsRead:
         self._chars = 0
         self._uncompared = 0
         self._example: dict[str, str] = {}
+        self._zone = _zone_of(query["stats"]["zone"] or "UTC")
 
     def read(self, max_parallel: int | None) -> Stats:
         if not (self._query["stats"]["by"] or self._query["stats"]["group_by"]):
@@ -97,9 +99,15 @@ class StatsRead:
             warn(
                 f"In {self._topic}, {self._uncompared} of the records have a value that could not be added or compared,"
                 f" such as {self._example['value']!r} in {self._example['field']}."
-                " A sum leaves out that value, and a condition its record."
+                " A sum takes only numbers, and a record counts only if it meets the conditions."
+                " To see such values, group by that field, or ask for its last value."
             )
-        groups = (self._group(self._groups[key]) for key in sorted(self._groups, key=self._order))
+        groups = [self._group(self._groups[key]) for key in sorted(self._groups, key=self._order)]
+        counted = [group for group in groups if group.count]
+        for part in ("names", "numbers", "last") if counted else ():
+            for field in getattr(counted[0], part):
+                if all(getattr(group, part)[field] is None for group in counted):
+                    warn(f"In {self._topic}, no group has a value for the field {field}.")
         return Stats(groups, self._uncompared, held_back_of(first))
 
     def _read_splits(self, tokens: list[str], width: int) -> None:
@@ -178,13 +186,41 @@ class StatsRead:
             zip(question["last"], map(json.loads, merged["last"][1]), strict=False)
         )
         try:
-            start = None if time is None else _EPOCH + timedelta(milliseconds=time)
+            start = None if time is None else (_EPOCH + timedelta(milliseconds=time)).astimezone(self._zone)
         except OverflowError:
             raise TidemarkError(
                 f"Some records have the time {time}, which as milliseconds is too late for a datetime."
                 ' Leave them out with end="9999-01-01".'
             ) from None
+        if start and start.fold:
+            # Within one zone, Python takes both passes of a repeated hour as equal.
+            start = start.astimezone(timezone(start.utcoffset() or timedelta()))
         return Group(start, dict(zip(question["group_by"], names, strict=True)), merged["count"], numbers, last)
+
+
+def local_range(start: object, end: object) -> dict[str, str]:
+    """Returns the ends that name no zone. The API reads them in the zone of the question."""
+    texts = {name: str(time).strip() for name, time in (("from", start), ("to", end)) if isinstance(time, str | date)}
+    return {name: text for name, text in texts.items() if re.fullmatch(_LOCAL_TIME, text)}
+
+
+def _zone_of(name: str) -> tzinfo:
+    """Takes what the API takes: an offset, or a name in any letter case."""
+    if offset := re.fullmatch(r"(?i)Z|(?:UTC?|GMT)?(?:([+-])(\d\d?)(?::?(\d\d))?)?", name):
+        sign, hours, minutes = offset.groups("0")
+        return timezone(timedelta(hours=int(hours), minutes=int(minutes)) * (-1 if sign == "-" else 1))
+    from zoneinfo import ZoneInfo, ZoneInfoNotFoundError, available_timezones
+
+    try:
+        return ZoneInfo(name)
+    except (ZoneInfoNotFoundError, OSError, ValueError):
+        for known in available_timezones():
+            if known.lower() == name.lower():
+                return ZoneInfo(known)
+    raise ValueError(
+        f"The zone {name!r} is not known. Give a name such as Europe/Berlin, or an offset such as -05:00."
+        " On Windows, Python needs the package tzdata for names."
+    )
 
 
 def _chars_of(texts: list[str | None]) -> int:

@@ -1,4 +1,4 @@
-import { nameOf, pathOf, quoted, textOf } from './conditions.js';
+import { nameOf, namesIn, pathOf, quoted } from './conditions.js';
 import { button, checkbox, h, redraw } from './dom.js';
 import { fieldsOf, objectText, shownText } from './fields.js';
 import { matches, TEXT } from './text.js';
@@ -32,8 +32,7 @@ export class Columns {
 
   /** Takes the choice from the field `fields` of the view. */
   show(typed) {
-    const names = typed?.match(/"(?:[^"\\]|\\.)*"|[^,\s][^,]*/g) ?? [];
-    this.#chosen = typed === undefined ? undefined : [...new Set(names.map((name) => pathOf(textOf(name.trim()))))].filter(isField).slice(0, MAX_FIELDS);
+    this.#chosen = typed === undefined ? undefined : [...new Set(namesIn(typed).map(pathOf))].filter(isField).slice(0, MAX_FIELDS);
     this.#offer();
   }
 

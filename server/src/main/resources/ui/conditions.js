@@ -136,6 +136,9 @@ export function operand(value) {
 /** A name leads into the value, unless it begins with another part of the record. */
 export const pathOf = (name) => (/^(key|value)$|^(key|value|headers)\../s.test(name) ? name : `value.${name}`);
 
+/** Returns the names in a list with commas. A name in double quotes can have one. */
+export const namesIn = (typed) => (typed.match(/"(?:[^"\\]|\\.)*"|[^,\s][^,]*/g) ?? []).map((name) => textOf(name.trim()));
+
 /** Returns the shortest name for a path. */
 export const nameOf = (path) => (pathOf(path.replace(/^value\./, '')) === path ? path.replace(/^value\./, '') : path);
 

@@ -14,13 +14,16 @@ export const csvLine = (record) => `${[localTime(record.timestamp) || '""', reco
   cell(record.key, record.decoded_key), cell(record.value, record.decoded_value)].join(',')}\n`;
 
 function cell({ type, data }, decoded) {
-  const shown = decodedText(decoded) ?? (type === 'BINARY' && data ? `base64:${data}` : data ?? '');
+  return csvCell(decodedText(decoded) ?? (type === 'BINARY' && data ? `base64:${data}` : data ?? ''));
+}
+
+export function csvCell(shown) {
   const text = FORMULA.test(shown) ? `'${shown}` : shown;
   return NEEDS_QUOTES.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 /** Returns a time such as 2026-05-20 16:27:00.000+02:00; undefined if the timestamp is no date. */
-function localTime(ms) {
+export function localTime(ms) {
   const east = -new Date(ms).getTimezoneOffset();
   const offset = `${east < 0 ? '-' : '+'}${new Date(Math.abs(east || 0) * 60_000).toISOString().slice(11, 16)}`;
   return ms < 0 ? undefined : new Date(ms + east * 60_000).toJSON()?.replace(/^\+0/, '+').replace('T', ' ').replace('Z', offset);

@@ -59,9 +59,7 @@ export class Export {
         throw scene.error ?? new Error(scene.reading.refusal || 'Stop the live view first.');
       }
       const { file, report, command } = await exportRecords(this.topic, scene, format, { signal: this.#open.signal, progress, waiting });
-      const link = h('a', { href: URL.createObjectURL(file), download: file.name });
-      link.click();
-      setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+      save(file);
       redraw(this.status, report, command && h('code', {}, command));
     } catch (error) {
       this.status.textContent = `The export failed. ${error.message}`;
@@ -69,6 +67,12 @@ export class Export {
       this.isRunning = false;
     }
   }
+}
+
+export function save(file) {
+  const link = h('a', { href: URL.createObjectURL(file), download: file.name });
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
 
 const canExport = ({ view, reading, partitions }) => !view.live && !reading.refusal && (view.partition ?? 0) < partitions.length;

@@ -158,8 +158,13 @@ async function missingField({ path }, { records, fields, finds }) {
   if (path.startsWith('value.') && !fields.get('value')?.some(isObject)) {
     return `${missing} Their values are not JSON objects. Choose "Search for this as text".`;
   }
-  const nearest = fields.has(`value.${path}`) ? `value.${path}` : nearestName(nameOf(path), [...fields.keys()].map(nameOf));
-  return nearest ? `${missing} Did you mean ${nearest}?` : missing;
+  return missing + didYouMean(path, fields);
+}
+
+/** Returns a question with a space before it, or an empty text. */
+export function didYouMean(path, fields) {
+  const nearest = fields.has(`value.${path}`) ? `value.${path}` : !fields.has(path) && nearestName(nameOf(path), [...fields.keys()].map(nameOf));
+  return nearest ? ` Did you mean ${nearest}?` : '';
 }
 
 async function textField({ path, operator, value }, { fields, finds }) {

@@ -2,9 +2,12 @@
 
 /** The panel that adds up the records of the present search. It reads one chain of pages, and claims no total before the last. */
 
-import { nameOf, quoted } from './conditions.js';
+import { nameOf, namesIn, pathOf, quoted } from './conditions.js';
+import { csvCell, localTime } from './csv.js';
 import { button, h, numeric, options, redraw, table, textInput } from './dom.js';
+import { save } from './export.js';
 import { count, day, moment, month, number, offsetNearChange, year, ZONE } from './format.js';
+import { didYouMean } from './hints.js';
 import { chartOf } from './lines.js';
 import { rangePages } from './reader.js';
 import { sample } from './sample.js';
@@ -43,8 +46,11 @@ const UNITS = {
 /** @type {(view: View) => string} */
 const titleOf = ({ stats = 'count', of }) => (stats === 'count' ? 'Records' : `${RESULTS[stats]} ${of}`);
 
+/** @type {(view: View) => string[]} */
+const groupFields = (view) => namesIn(view.group_by ?? '');
+
 /** @type {(name: string | null) => Node | string} */
-const shownName = (name) => name || h('span', { class: 'quiet' }, name === null ? '(missing)' : '(empty)');
+const shownName = (name) => (name ? (name === name.trim() ? name : `"${name}"`) : h('span', { class: 'quiet' }, name === null ? '(missing)' : '(empty)'));
 
 /** @type {(topic: string, go: Go) => Part & {element: HTMLElement, button: HTMLElement}} */
 export function statsPanel(topic, go) {
@@ -54,7 +60,7 @@ export function statsPanel(topic, go) {
   const controls = {
     stats: h('select', sets('stats', 'Result'), options(RESULTS)),
     of: textInput({ ...sets('of', 'Field'), placeholder: 'Field', list: 'stats-fields' }),
-    group_by: textInput({ ...sets('group_by', 'Group by'), placeholder: 'Field of the groups', list: 'stats-fields' }),
+    group_by: textInput({ ...sets('group_by', 'Group by'), placeholder: 'Fields, with commas', list: 'stats-fields' }),
     by: h('select', sets('by', 'Unit of time'), options({ '': 'Whole time', ...units })),
     decimal_mark: h('select', sets('decimal_mark', 'Decimal mark of the sums'), options(MARKS)),
   };
@@ -75,12 +81,14 @@ export function statsPanel(topic, go) {
   }
 
   /** @type {(scene: Scene, signal: AbortSignal) => Promise<void>} */
-  async function ask({ view, range }, signal) {
-    const { stats = 'count', of, group_by: groupBy, by } = view;
-    const question = { by, zone: by && ZONE, group_by: groupBy && [groupBy], [stats === 'last' ? 'last' : 'numbers']: stats === 'count' ? [] : [of] };
+  async function ask({ view, range, reading }, signal) {
+    const { stats = 'count', of, by } = view;
+    const question = { by, zone: by && ZONE, group_by: groupFields(view), [stats === 'last' ? 'last' : 'numbers']: stats === 'count' ? [] : [of] };
+    const outer = `${pathOf(of ?? '').split('.', 2).join('.')}.`;
+    const picksInside = [...groupFields(view).map(pathOf), ...reading.conditions.map(({ path }) => path)].some((path) => `${path}.`.startsWith(outer));
     /** @type {Map<string, Group>} */
     const groups = new Map();
-    let [requests, missing, isHeldBack] = [0, 0, false];
+    let [requests, missing, withoutNumber, isHeldBack] = [0, 0, 0, false];
     let uncompared;
     for await (const page of rangePages(topic, { ...range, isolation_level: 'read_committed', decimal_mark: view.decimal_mark, stats: question }, signal, undefined)) {
       signal.throwIfAborted();
@@ -99,15 +107,24 @@ export function statsPanel(topic, go) {
       missing += [...page.lost ?? [], ...page.too_large ?? []].reduce((sum, each) => sum + each.to_offset - each.from_offset, 0);
       isHeldBack ||= page.held_back?.some((/** @type {any} */ held) => held.may_be_in_range);
       const all = [...groups.values()];
-      const counted = `${count(all.reduce((sum, group) => sum + group.count, 0), 'committed record')} in ${count(all.length, 'group')}`;
+      const records = all.reduce((sum, group) => sum + group.count, 0);
+      withoutNumber += page.without_number?.[0] ?? 0;
+      const counted = `${count(records, 'committed record')} in ${count(all.length, 'group')}`;
       const problems = [
         page.next_page_token && `Incomplete: ${counted} so far. `,
         missing > 0 && `Incomplete: ${count(missing, 'offset')} left out, as deleted meanwhile, too large or not decodable. `,
         isHeldBack && 'An open transaction holds back later records. ',
-        uncompared && `${count(uncompared.count, 'record')} with a value that could not be added or compared, such as ${quoted(uncompared.example.value)} in ${nameOf(uncompared.example.field)}. `,
+        uncompared && `${count(uncompared.count, 'record')} with a value that could not be added or compared, such as ${quoted(uncompared.example.value)} in ${nameOf(uncompared.example.field)}. `
+          + 'To see such values, group by that field, or choose its last value. ',
+        withoutNumber > 0 && withoutNumber < records && `${number(withoutNumber)} of ${number(records)} records ${withoutNumber === 1 ? 'has' : 'have'} no number in ${of}. `,
+        picksInside && all.reduce((sum, group) => sum + (group.numbers[0]?.count ?? 0), withoutNumber) > records
+          && `The results have all elements of ${of}, because conditions and groups take whole records. For results by element, write each as a record of its own. `,
       ].filter(Boolean).join('');
-      say(problems, !page.next_page_token && h('span', { class: 'quiet' }, `${counted}.`));
-      redraw(answer, all.length > 0 && answerOf(all, view));
+      const hints = page.next_page_token || !records ? '' : await emptyFields(all, view, () => sample(topic, { from: range.from, to: range.to, partition: range.partition }, signal));
+      signal.throwIfAborted();
+      say(problems + hints, !page.next_page_token && h('span', { class: 'quiet' }, `${counted}.`));
+      const isWhole = !page.next_page_token && !missing && !isHeldBack;
+      redraw(answer, all.length > 0 && answerOf(all, view, `${topic}-stats${isWhole ? '' : '-incomplete'}.csv`));
       if (page.next_page_token && ++requests % MAX_REQUESTS === 0) {
         await new Promise((resolve) => {
           status.append('The command tidemark stats is much faster. ', button('Add up further', resolve, undefined));
@@ -163,11 +180,25 @@ export function statsPanel(topic, go) {
 }
 
 /**
+ * Names the fields that no group has.
+ *
+ * @type {(groups: Group[], view: View, look: () => ReturnType<typeof sample>) => Promise<string>}
+ */
+async function emptyFields(groups, view, look) {
+  const { stats = 'count', of = '' } = view;
+  const empty = [...groupFields(view).filter((_, i) => groups.every(({ group }) => group[i] === null)),
+    ...groups.every((group) => resultOf(group, stats) === undefined) ? [of] : []];
+  // Without a sample, the answer is still right.
+  const found = empty.length ? await look().catch(() => undefined) : undefined;
+  return empty.map((name) => `No group has a value for the field ${name}.${found ? didYouMean(pathOf(name), found.fields) : ''} `).join('');
+}
+
+/**
  * Returns the lines and the table. The rows go by time, and then from the largest result down.
  *
- * @type {(groups: Group[], view: View) => unknown[]}
+ * @type {(groups: Group[], view: View, fileName: string) => unknown[]}
  */
-function answerOf(groups, view) {
+function answerOf(groups, view, fileName) {
   const { stats = 'count', group_by: groupBy, by } = view;
   const unit = by ? UNITS[by] : undefined;
   const rows = groups.map((group) => {
@@ -176,28 +207,32 @@ function answerOf(groups, view) {
   }).sort((a, b) => (a.time ?? -1) - (b.time ?? -1) || Number(isNaN(a.value)) - Number(isNaN(b.value)) || b.value - a.value
     || String(a.group).localeCompare(String(b.group)));
 
-  /** @type {Map<string | null, {size: number, points: Array<[number, number]>}>} */
+  /** @type {Map<string, {names: Group['group'], size: number, points: Array<[number, number]>}>} */
   const lines = new Map();
-  for (const { time, group: [name], count: size, value } of rows) {
+  for (const { time, group: names, count: size, value } of rows) {
     if (time !== undefined && Number.isFinite(value)) {
-      const line = lines.get(name) ?? { size: 0, points: [] };
-      lines.set(name, line);
+      const line = lines.get(JSON.stringify(names)) ?? { names, size: 0, points: [] };
+      lines.set(JSON.stringify(names), line);
       line.size += size;
       line.points.push([time, value]);
     }
   }
-  const largest = [...lines].sort(([, a], [, b]) => b.size - a.size).slice(0, LINES);
+  const largest = [...lines.values()].sort((a, b) => b.size - a.size).slice(0, LINES);
 
-  const columns = [unit && 'Time', groupBy, stats !== 'count' && numeric(titleOf(view)), numeric('Records')];
+  const columns = [unit && 'Time', ...groupFields(view), stats !== 'count' && numeric(titleOf(view)), numeric('Records')];
+  const csv = () => [['Time', ...groupFields(view), titleOf(view), 'Records'],
+    ...rows.map((row) => [localTime(row.time ?? -1), ...row.group, row.text, row.count])]
+    .map((cells) => `${cells.filter((_, i) => columns[i]).map((cell) => csvCell(String(cell ?? ''))).join(',')}\n`);
   const list = h('div');
   /** @type {(shown: number) => void} */
   const show = (shown) => redraw(list,
     h('div', { class: 'scroller' }, table(columns.filter(Boolean), rows.slice(0, shown).map((row) =>
-      [row.time === undefined ? shownName(null) : unit?.label(row.time), shownName(row.group[0]), row.text, number(row.count)].filter((_, i) => columns[i])), 'figures')),
-    rows.length > shown && h('p', {}, button(`More rows (${number(rows.length - shown)})`, () => show(5 * shown), undefined)));
+      [row.time === undefined ? shownName(null) : unit?.label(row.time), ...row.group.map(shownName), row.text, number(row.count)].filter((_, i) => columns[i])), 'figures')),
+    h('p', {}, rows.length > shown && button(`More rows (${number(rows.length - shown)})`, () => show(5 * shown), undefined), ' ',
+      button('Export these rows as CSV', () => save(new File(csv(), fileName, { type: 'text/csv' })), undefined)));
   show(ROWS);
   return [
-    unit && lines.size > 0 && chartOf(largest.map(([name, { points }]) => ({ name: groupBy ? shownName(name) : '', points })), { ...unit, title: `${titleOf(view)} by ${by}` }),
+    unit && lines.size > 0 && chartOf(largest.map(({ names, points }) => ({ name: groupBy ? h('span', {}, names.map((name, i) => [i ? ', ' : '', shownName(name)])) : '', points })), { ...unit, title: `${titleOf(view)} by ${by}` }),
     lines.size > LINES && h('p', { class: 'caption' }, `The lines show the ${LINES} of ${number(lines.size)} values of ${groupBy} that have the most records.`),
     list,
   ];

@@ -179,11 +179,17 @@ final class TimeRangeRoutes {
         }
     }
 
+    private static JsonFieldReader question(QueryParameters parameters) {
+        String json = parameters.formText("stats").orElse("{}");
+        if (!StrictJsonMapper.isJson(json, 0)) {
+            throw parameters.invalid("stats", "is not JSON: give an object such as {\"numbers\":[\"temp\"]}");
+        }
+        return JsonFieldReader.of(
+                "stats", StrictJsonMapper.read(json), List.of("by", "zone", "group_by", "numbers", "last"));
+    }
+
     private Summary summary(QueryParameters parameters) {
-        JsonFieldReader stats = JsonFieldReader.of(
-                "stats",
-                StrictJsonMapper.read(parameters.formText("stats").orElseThrow()),
-                List.of("by", "zone", "group_by", "numbers", "last"));
+        JsonFieldReader stats = question(parameters);
         ZoneId zone = zone(parameters.with("zone", stats.text("zone").orElse("UTC")));
         Optional<CalendarBuckets> units = stats.choice("by", UNITS).map(unit -> new CalendarBuckets(unit, zone));
         long maxBytes = Math.min(
@@ -425,8 +431,9 @@ final class TimeRangeRoutes {
     }
 
     private static RangeSelection selection(ApiRequest request, QueryParameters parameters, IsolationLevel level) {
-        Optional<Long> from = TimestampParser.optional(parameters, "from");
-        Optional<Long> to = TimestampParser.optional(parameters, "to");
+        Optional<ZoneId> zone = question(parameters).text("zone").map(name -> zone(parameters.with("zone", name)));
+        Optional<Long> from = parameters.text("from").map(any -> TimestampParser.required(parameters, "from", zone));
+        Optional<Long> to = parameters.text("to").map(any -> TimestampParser.required(parameters, "to", zone));
         if (from.isPresent() && to.isPresent() && to.get() < from.get()) {
             throw HttpErrorException.badRequest("The range ends before it begins: from is "
                     + Instant.ofEpochMilli(from.get()) + ", and to is " + Instant.ofEpochMilli(to.get()) + ".");

@@ -7,8 +7,9 @@ import io.tidemark.layout.Subscription.Settings;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class TimestampParser {
 
     private static final Pattern TIME = Pattern.compile("(?<date>\\d{4}-\\d{2}-\\d{2})(?:[Tt ]"
             + "(?<time>\\d{2}:\\d{2}(?::\\d{2}(?:\\.\\d{1,9})?)?)(?:(?<=\\.\\d{9})\\d{1,21})?"
-            + " ?(?<offset>[Zz]|[+-]\\d{2}(?::?\\d{2})?))?");
+            + "(?: ?(?<offset>[Zz]|[+-]\\d{2}(?::?\\d{2})?))?)?");
 
     /** A date without its separators, perhaps with a time of day. */
     private static final Pattern DIGITS_OF_DATE = Pattern.compile(
@@ -68,7 +69,12 @@ public final class TimestampParser {
      * @throws HttpErrorException 400 if it is missing or not valid
      */
     public static long required(QueryParameters query, String name) {
-        return parse(query.required(name)).orElseThrow(() -> query.invalid(name, "is not a time: " + EXPECTED));
+        return required(query, name, Optional.empty());
+    }
+
+    /** @param zone that of a date or a time without an offset. Without it, a date is in UTC, and such a time is refused. */
+    public static long required(QueryParameters query, String name, Optional<ZoneId> zone) {
+        return parse(query.required(name), zone).orElseThrow(() -> query.invalid(name, "is not a time: " + EXPECTED));
     }
 
     /**
@@ -117,6 +123,10 @@ public final class TimestampParser {
      * @throws HttpErrorException as {@link #requireMillis} does
      */
     public static Optional<Long> parse(String text) {
+        return parse(text, Optional.empty());
+    }
+
+    private static Optional<Long> parse(String text, Optional<ZoneId> zone) {
         try {
             if (MILLIS.matcher(text).matches()) {
                 return Optional.of(requireMillis(Long.parseLong(text)));
@@ -125,15 +135,19 @@ public final class TimestampParser {
             if (!parts.matches()) {
                 return Optional.empty();
             }
-            LocalTime time = Optional.ofNullable(parts.group("time"))
-                    .map(LocalTime::parse)
-                    .orElse(LocalTime.MIDNIGHT);
-            String offset =
-                    Optional.ofNullable(parts.group("offset")).orElse("Z").toUpperCase(Locale.ROOT);
-            return Optional.of(OffsetDateTime.of(LocalDate.parse(parts.group("date")), time, ZoneOffset.of(offset))
-                            .toInstant()
-                            .toEpochMilli())
-                    .filter(millis -> millis >= 0);
+            LocalDate date = LocalDate.parse(parts.group("date"));
+            if (parts.group("time") == null) {
+                long ms = date.atStartOfDay(zone.orElse(ZoneOffset.UTC)).toEpochSecond() * 1_000;
+                return Optional.of(Math.max(0, ms)).filter(any -> date.getYear() >= 1970);
+            }
+            LocalDateTime time = date.atTime(LocalTime.parse(parts.group("time")));
+            String offset = parts.group("offset");
+            Optional<ZoneId> meant = offset == null ? zone : Optional.of(ZoneId.of(offset.toUpperCase(Locale.ROOT)));
+            if (meant.isPresent() && meant.get().getRules().getTransition(time) != null) {
+                throw HttpErrorException.badRequest(
+                        "The clocks of " + meant.get() + " skip or repeat " + text + ". Add its UTC offset.");
+            }
+            return meant.map(in -> time.atZone(in).toInstant().toEpochMilli()).filter(millis -> millis >= 0);
         } catch (NumberFormatException | DateTimeException e) {
             return Optional.empty();
         }

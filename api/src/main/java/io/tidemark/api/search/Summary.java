@@ -53,6 +53,7 @@ public final class Summary implements RecordFilter, AutoCloseable {
     private final Map<@Nullable Long, Map<@Nullable Object, Group>> groups = new HashMap<>();
 
     private final List<LostOffsets> tooLarge = new ArrayList<>();
+    private final long[] withoutNumber = new long[MAX_FIELDS];
     private Optional<Example> unread = Optional.empty();
     private long sizeBytes;
     private long spareBytes;
@@ -164,6 +165,7 @@ public final class Summary implements RecordFilter, AutoCloseable {
             group.totals[i] = before.plus(numbers.get(i).total);
             // The sum can have the digits of both extremes.
             sizeBytes += 4L * (group.totals[i].digits() - before.digits());
+            withoutNumber[i] += numbers.get(i).total.count() == 0 ? 1 : 0;
             Optional<Example> other = numbers.get(i).unread;
             unread = unread.isEmpty() || other.filter(Example::needsDecimalMark).isPresent() ? other : unread;
         }
@@ -215,6 +217,8 @@ public final class Summary implements RecordFilter, AutoCloseable {
     /** Writes its fields of the page. */
     public void write(JsonGenerator json) throws IOException {
         RangePageJson.writeOffsets(json, "too_large", tooLarge);
+        json.writeFieldName("without_number");
+        json.writeArray(withoutNumber, 0, numbers.size());
         json.writeArrayFieldStart("groups");
         for (var unit : groups.entrySet()) {
             for (var group : unit.getValue().entrySet()) {

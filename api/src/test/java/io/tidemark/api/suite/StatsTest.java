@@ -353,6 +353,10 @@ abstract class StatsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         'stats':{'sum':['a']}                   | group_by, numbers, last
         'stats':[]                              | stats is not a JSON object
+        'stats':'count'                         | stats is not JSON: give an object such as
+        'stats':{'by':'day'},'to':'2026-10-25 12:00' | to is not a time
+        'stats':{'zone':'Europe/Oslo'},'to':'2026-10-25 02:30' | The clocks of Europe/Oslo skip or repeat
+        'stats':{'zone':'Europe/Oslo'},'to':'2026-03-29 02:30' | The clocks of Europe/Oslo skip or repeat
         'stats':{'by':'decade'}                 | must be one of day
         'stats':{'by':'day','zone':'Mars'}      | zone is not known
         'stats':{'group_by':'a'}                | group_by is not an array
@@ -368,6 +372,30 @@ abstract class StatsTest {
 
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.text()).contains(hint);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2020-10-25, 2020-10-26, 25",
+        "2020-10-25 01:00, 2020-10-25T03:00:00, 3",
+        "2020-10-25 02:00+01:00, 2020-10-25T03:00Z, 2",
+        "1970-01-01, 2020-10-25, 2"
+    })
+    void rangeWithoutAZoneIsInThatOfTheQuestion(String from, String to, int hours) {
+        long firstMs = Instant.parse("2020-10-24T20:00:00Z").toEpochMilli();
+        append(IntStream.range(0, 30).mapToObj(hour -> record(firstMs + hour * 3_600_000L, "k", "{}")));
+
+        JsonNode page = ask("'from':'%s','to':'%s','stats':{'zone':'Europe/Oslo'}".formatted(from, to));
+
+        assertThat(page.at("/groups/0/count").asInt()).isEqualTo(hours);
+    }
+
+    @Test
+    void recordsWithoutANumberAreCountedAlsoBesideArrays() {
+        append("{'a':[1,2,3],'b':1}", "{'a':'n/a','b':2}", "{'b':3}");
+
+        assertThat(ask("'stats':{'numbers':['a','b','c']}").path("without_number"))
+                .hasToString("[2,0,3]");
     }
 
     @Test

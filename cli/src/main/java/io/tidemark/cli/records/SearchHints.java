@@ -120,7 +120,9 @@ final class SearchHints {
                 Optional<String> hint = (isFound
                                 ? Optional.<String>empty()
                                 : cutName(condition, option.typed(), all)
-                                        .or(() -> hiddenField(condition))
+                                        .or(() -> hiddenField(
+                                                condition.path(),
+                                                condition.with(condition.operator(), condition.typed())))
                                         .or(() -> severalValues(condition, all)))
                         .or(() -> wholePeriod(condition))
                         .or(() -> otherCase(condition))
@@ -136,7 +138,10 @@ final class SearchHints {
         Stream.concat(wantedBy("", conditions.patterns(), hasRecords), otherFields.stream())
                 .filter(field -> !field.isMet() && !explained.contains(field.path()))
                 .distinct()
-                .forEach(field -> missingField(field).or(() -> textField(field)).ifPresent(hints::add));
+                .forEach(field -> missingField(field)
+                        .or(() -> textField(field))
+                        .or(() -> hiddenField(field.path(), field.path()).filter(any -> otherFields.contains(field)))
+                        .ifPresent(hints::add));
     }
 
     /** A name such as "in or out" ends the value of one condition, and begins the next. Both get this hint. */
@@ -155,11 +160,9 @@ final class SearchHints {
                         + (" " + typed).replace(" " + name, " " + NODES.textNode(name)));
     }
 
-    private Optional<String> hiddenField(Condition condition) {
-        String part = condition.path();
-        return Optional.of(
-                        part + " means the whole " + part + " of a record. For the field with that name, write value."
-                                + condition.with(condition.operator(), condition.typed()))
+    private Optional<String> hiddenField(String part, String typed) {
+        return Optional.of(part + " means the whole " + part
+                        + " of a record. For the field with that name, write value." + typed)
                 .filter(any ->
                         part.matches("key|value") && newest.sample().paths().contains("value." + part));
     }
@@ -293,7 +296,8 @@ final class SearchHints {
         ArrayNode present = NODES.arrayNode().add(NODES.objectNode().put("exists", true));
         if (sample.records().isEmpty()
                 || !sample.valuesAt(field.path()).isEmpty()
-                || newest.sampleHas(field.path(), present).orElseGet(() -> !sample.isPlainJson())) {
+                || newest.sampleHas(field.path(), present)
+                        .orElseGet(() -> !sample.isPlainJson() && !otherFields.contains(field))) {
             return Optional.empty();
         }
         String missing = "No recent record has the field " + field.name() + ".";

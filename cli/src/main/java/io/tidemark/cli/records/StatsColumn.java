@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.search.Condition;
-import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
@@ -84,12 +83,12 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
         return value.orElse(NullNode.instance);
     }
 
-    Optional<BigDecimal> number(Group group) {
+    /** Returns a number that is largest for the first row of {@code --top}. */
+    Optional<BigDecimal> rank(Group group) {
         try {
-            return Optional.of(text(group, "")).filter(text -> !text.isEmpty()).map(BigDecimal::new);
-        } catch (NumberFormatException e) {
-            throw new CommandFailure(
-                    "--top needs numbers, but " + title + " has " + json(group) + ". Put --count first.");
+            return Optional.of(new BigDecimal(text(group, ""))).map(n -> title.startsWith("min_") ? n.negate() : n);
+        } catch (NumberFormatException noNumber) {
+            return Optional.empty();
         }
     }
 
@@ -112,8 +111,10 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
                 groups.stream().map(group -> columns.stream().map(column -> column.text(group, forNull))));
         Stream<String> lines = switch (format) {
             case TABLE ->
-                Listing.aligned(
-                        rows.map(row -> row.map(Terminal::safe).toList()).toList());
+                Listing.aligned(rows.map(row -> row.map(
+                                        text -> Terminal.safe(text.equals(text.strip()) ? text : '"' + text + '"'))
+                                .toList())
+                        .toList());
             case CSV ->
                 rows.map(row ->
                         CSVFormat.RFC4180.format(row.map(RecordPrinter::cell).toArray()));

@@ -3,6 +3,7 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -69,7 +70,10 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     @Option(names = "--last", paramLabel = "FIELD", split = ",", description = "the value at the greatest timestamp")
     List<String> last = new ArrayList<>();
 
-    @Option(names = "--top", paramLabel = "N", description = "only the N rows whose first result is largest")
+    @Option(
+            names = "--top",
+            paramLabel = "N",
+            description = "the N rows with the largest first result, or smallest --min")
     Optional<Integer> top = Optional.empty();
 
     @Option(names = "--max-groups", paramLabel = "N", description = "fail if there are more groups (default 100000)")
@@ -117,7 +121,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
         Map<String, String> selected = range.parameters(times);
         ApiClient api = connection.connect();
         Stats stats = ask(api, selected);
-        List<Group> groups = top.isPresent() ? stats.top(top.get(), results.get(0)::number) : stats.groups();
+        List<Group> groups = top.isPresent() ? stats.top(top.get(), results.get(0)::rank) : stats.groups();
         StatsColumn.print(columns, groups, format, spec);
 
         PrintWriter err = spec.commandLine().getErr();
@@ -151,8 +155,31 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
                         .forEach(field -> question.withArrayProperty(list).add(field)));
         try (Progress line = new Progress(spec.commandLine().getErr())) {
             SplitProgress bytes = new SplitProgress(line, spec.commandLine().getErr());
-            return new StatsRead(api, range.source.path(), query, maxGroups, this)
-                    .read(api.patient(), parallel.requests, now -> line.show(() -> "adding up" + bytes.describe(now)));
+            StatsRead read = new StatsRead(api, range.source.path(), query, maxGroups, this);
+            Stats stats = read.read(
+                    api.patient(), parallel.requests, now -> line.show(() -> "adding up" + bytes.describe(now)));
+            StatsColumn.fields(numbers).forEach(field -> explain(field, stats.groups(), read.withoutNumber(field)));
+            return stats;
+        }
+    }
+
+    /** Says if the results for a field have fewer or more numbers than the user may think. */
+    private void explain(String field, List<Group> groups, long without) {
+        long all = groups.stream().mapToLong(Group::count).sum();
+        if (without > 0 && without < all) {
+            warn(without + " of " + all + " records " + (without == 1 ? "has" : "have") + " no number in " + field
+                    + ".");
+        }
+        String outer = Condition.fullPath(field).replaceFirst("(\\.[^.]*)\\..*", "$1") + ".";
+        long added = groups.stream()
+                .flatMap(group -> group.numbers(field).stream())
+                .mapToLong(Group.Numbers::count)
+                .sum();
+        Stream<String> others = Stream.concat(
+                StatsColumn.fields(groupBy), conditions.conditions().map(Condition::path));
+        if (added > all - without && others.anyMatch(name -> (Condition.fullPath(name) + ".").startsWith(outer))) {
+            warn("The results have all elements of " + field + ", because conditions and groups take whole records."
+                    + " For results by element, write each as a record of its own.");
         }
     }
 

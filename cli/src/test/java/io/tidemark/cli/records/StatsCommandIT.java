@@ -62,6 +62,8 @@ class StatsCommandIT {
         --group-by d --last t --top 1 --where t<5   | d,last_t;9,1
         --by hour --to 2026-10-25T02:00Z --min t    | time,min_t;2026-10-25T02:00:00+02:00,0.1;2026-10-25T02:00:00+01:00,-4
         --by month --grep A -i                      | time,count;2026-10,1
+        --group-by d --min t --top 2                | d,min_t;"",-4;10,0.1
+        --group-by t --last d --top 5               | t,last_d;0.1,10;0.2,10;1,10;-4,;7,'=a
         --group-by count --count -p 0               | value.count,count;"",2
         """)
     void questionGivesItsRows(String options, String rows) {
@@ -93,7 +95,11 @@ class StatsCommandIT {
         readings --group-by d --max-groups 4    | 0 | ''
         readings --sum d                        | 0 | 1 record has a value that could not be added or compared, such as "=a" in value.d.
         readings --avg tt                       | 0 | No recent record has the field tt.
-        readings --group-by d --last d --top 1  | 1 | --top needs numbers
+        readings --sum d,t                      | 0 | 2 of 6 records have no number in d.
+        readings --sum d                        | 0 | group by that field, or ask for its last value.
+        readings --group-by dd                  | 0 | No group has a value for the field dd.
+        readings --last tt                      | 0 | No group has a value for the field tt.
+        readings --by d                         | 2 | For a field, use --group-by
         readings --top 0                        | 2 | must be 1 or more
         readngs                                 | 1 | Did you mean readings?
         """)
@@ -103,6 +109,50 @@ class StatsCommandIT {
         assertThat(result.err()).contains(message);
         assertThat(result.status()).isEqualTo(status);
         assertThat(result.out().isEmpty()).isEqualTo(status > 0);
+    }
+
+    @Test
+    void misspeltFieldOfASchemaGetsAHintAlsoAmongManyLateRecords() {
+        String schema = "{'type':'record','name':'Pay','fields':[{'name':'amount','type':'int'}]}";
+        CLIENT.requestAtRoot("POST", "/subjects/pay-value/versions", Map.of("schema", schema.replace('\'', '"')));
+        create("pay")
+                .withSubject("pay-value")
+                .writeAll(IntStream.range(0, 150)
+                        .mapToObj(i -> NewRecord.of(Map.of("amount", i)).time(START.plusSeconds(i % 7))));
+
+        assertThat(stats("pay --sum amout").err()).contains("Did you mean amount?");
+        assertThat(stats("pay --group-by Amount").err()).contains("Did you mean amount?");
+        assertThat(stats("pay --sum amount").err()).isEmpty();
+    }
+
+    @Test
+    void sumOfTheWholeValueNamesTheFieldValue() {
+        create("cells", "{'value':1}");
+
+        assertThat(stats("cells --sum value").err()).contains("write value.value");
+    }
+
+    @Test
+    void sumOverAnArrayWarnsOfAConditionOrAGroupOnItsElements() {
+        create(
+                "cart",
+                "{'city':'Oslo','to':{'zip':1,'km':2},'items':[{'sku':'tea','price':3},{'sku':'pot','price':50}]}");
+        String sum = "cart --sum items.price ";
+
+        for (String more : List.of("--where items.sku=tea", "--where items.price>9", "--group-by items.sku")) {
+            assertThat(stats(sum + more).err()).contains("all elements of items.price");
+        }
+        assertThat(stats(sum + "--sum to.km --where city=Oslo --group-by to.zip")
+                        .err())
+                .isEmpty();
+    }
+
+    @Test
+    void tableShowsASpaceAtTheEndOfAName() {
+        create("padded", "{'g':'Oslo'}", "{'g':'Oslo '}");
+
+        assertThat(stats("padded --group-by g --format table").out().lines())
+                .containsExactly("g        count", "Oslo     1", "\"Oslo \"  1");
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Says which records to read, follow or add up. Immutable: each method returns a new query. */
@@ -46,7 +47,7 @@ public final class Query {
 
     /** Sets the first time that is included. */
     public Query start(Instant time) {
-        return withTime("from", time, /* moves= */ false);
+        return withTime("from", Times.forApi(given(time, "start")), /* moves= */ false);
     }
 
     /**
@@ -56,21 +57,28 @@ public final class Query {
     public Query start(String time) {
         return given(time, "start").equals("latest")
                 ? with(copy -> copy.startsAtLatest = true)
-                : withTime("from", Times.parse(time), Times.moves(time));
+                : withTime("from", time.strip());
     }
 
     /** Sets the first time that is left out. */
     public Query end(Instant time) {
-        return withTime("to", time, /* moves= */ false);
+        return withTime("to", Times.forApi(given(time, "end")), /* moves= */ false);
     }
 
     public Query end(String time) {
-        return withTime("to", Times.parse(given(time, "end")), Times.moves(time));
+        return withTime("to", given(time, "end").strip());
     }
 
-    private Query withTime(String field, Instant time, boolean moves) {
+    /** A time without a zone stays a text, because {@link #by} may yet give it one. */
+    private Query withTime(String field, String time) {
+        return Times.isLocal(time)
+                ? withTime(field, selection.textNode(time), /* moves= */ false)
+                : withTime(field, Times.forApi(Times.parse(time)), Times.moves(time));
+    }
+
+    private Query withTime(String field, JsonNode time, boolean moves) {
         return with(copy -> {
-            copy.selection.set(field, Times.forApi(given(time, field.equals("to") ? "end" : "start")));
+            copy.selection.set(field, time);
             boolean unused = moves ? copy.moving.add(field) : copy.moving.remove(field);
         });
     }
@@ -215,7 +223,7 @@ public final class Query {
         return with(copy -> copy.maxParallel = Optional.of(maxRequests));
     }
 
-    /** Lets {@link Topic#stats} group by "minute", "hour", "day", "week", "month" or "year". */
+    /** Lets {@link Topic#stats} group by "minute", "hour", "day", "week", "month" or "year". Dates are then in this zone. */
     public Query by(String unit, ZoneId zone) {
         return with(copy ->
                 copy.selection.withObjectProperty("stats").put("by", unit).put("zone", zone.getId()));
@@ -281,6 +289,12 @@ public final class Query {
 
     /** Returns where a read of this topic begins. */
     Cursor firstCursor(String topic, boolean follows) {
+        ObjectNode asked = selection.deepCopy();
+        Stream.of("from", "to")
+                .filter(end -> Times.isLocal(asked.path(end).asText())
+                        && !asked.path("stats").has("zone"))
+                .forEach(end ->
+                        asked.set(end, Times.forApi(Times.parse(asked.path(end).asText()))));
         if (isSplit() && (follows || cursor.isPresent())) {
             throw new IllegalArgumentException(
                     follows
@@ -288,10 +302,10 @@ public final class Query {
                             : "A split goes with no cursor. Leave out one of them.");
         }
         if (isSplit()) {
-            return Splits.parse(topic, split.orElseThrow(), selection);
+            return Splits.parse(topic, split.orElseThrow(), asked);
         }
         if (cursor.isEmpty()) {
-            return Cursor.first(topic, selection, startsAtLatest);
+            return Cursor.first(topic, asked, startsAtLatest);
         }
         Cursor saved = Cursor.parse(topic, cursor.get());
         if (saved.isBackward() != (!follows && selection.has("order"))) {
@@ -300,7 +314,7 @@ public final class Query {
                             ? "The cursor goes backwards. Give it only to a read that is newest first."
                             : "The cursor goes forwards, so its read is not newest first. Leave out one of them.");
         }
-        saved.requireSelection(selection.deepCopy().without(moving));
+        saved.requireSelection(asked.without(moving));
         return saved;
     }
 

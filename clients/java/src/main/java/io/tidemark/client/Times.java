@@ -84,6 +84,11 @@ final class Times {
         return durationMs(amounts).map(ms -> Instant.ofEpochMilli(Math.max(0, fromMs - (ms - years * YEAR_MS))));
     }
 
+    /** Returns whether a date or a time names no zone. */
+    static boolean isLocal(String typed) {
+        return typed.matches("\\d{4}-\\d\\d-\\d\\d([Tt ][\\d:.]+)?");
+    }
+
     /** Returns whether a time counts from now, as "-1h" does. */
     static boolean moves(String typed) {
         return !CALENDAR.matcher(typed.strip().toLowerCase(Locale.ROOT)).matches();

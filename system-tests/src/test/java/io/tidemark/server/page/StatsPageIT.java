@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Nightly;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -13,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the panel "Add up". Record N is written 5 times N minutes after midnight. */
 class StatsPageIT extends PageWithLogins {
@@ -123,6 +126,44 @@ class StatsPageIT extends PageWithLogins {
         user.click("Follow live");
         user.sees(STATUS, "leave the live view");
         assertThat(user.texts(CELLS)).isEmpty();
+    }
+
+    @Test
+    @Nightly
+    void severalFieldsMakeTheGroupsAndAllRowsAreExported(@TempDir Path downloads) throws IOException {
+        writeValues(24, n -> "{'city':'%s','a,b':%d,'n':%d}".formatted(n < 23 ? "Oslo" : "=Oslo ", n, 1000 + n));
+        open(ADMIN, "topics/" + topic + "?stats=sum&of=n");
+
+        enter("Group by", "city, \"a,b\"");
+
+        user.sees(STATUS, "24 committed records in 24 groups.");
+        assertThat(user.texts(CELLS)).startsWith("\"=Oslo \"", "23", "1023", "1", "Oslo", "22");
+        browser.saveDownloadsIn(downloads);
+        user.click("Export these rows as CSV");
+        Path file = ConditionWaiter.until(
+                () -> downloads.resolve(topic + "-stats.csv"),
+                saved -> saved.toFile().length() > 0);
+        assertThat(Files.readAllLines(file))
+                .hasSize(25)
+                .startsWith("city,\"a,b\",Sum of n,Records", "\"'=Oslo \",23,1023,1", "Oslo,22,1022,1");
+    }
+
+    @Test
+    @Nightly
+    void missingFieldsAndASumOverAnArrayAreNamed() throws IOException {
+        writeValues(3, n -> n == 0 ? "{'qty':1}" : "{'items':[{'sku':'tea','price':3},{'sku':'pot','price':50}]}");
+        open(ADMIN, "topics/" + topic + "?stats=sum&of=Qty");
+        user.sees(".stats", "No group has a value for the field Qty. Did you mean qty?");
+
+        enter("Field", "items.price");
+        assertThat(user.sees(".stats", "1 of 3 records has no number in items.price."))
+                .doesNotContain("elements");
+        enter("Group by", "items.sku, qyt");
+        assertThat(user.sees(".stats", "all elements of items.price")).contains("field qyt. Did you mean qty?");
+        user.looksAt("stats-hints");
+        open(ADMIN, "topics/" + topic + "?stats=sum&of=items.price&search=items.sku%3Dtea");
+        user.sees(STATUS, "2 committed records");
+        user.sees(".stats", "all elements of items.price");
     }
 
     private void writeValues(int count, IntFunction<String> value) {

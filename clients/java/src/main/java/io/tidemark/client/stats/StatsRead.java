@@ -3,6 +3,7 @@ package io.tidemark.client.stats;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.Group;
 import io.tidemark.client.Stats;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.split.SplitPages;
@@ -11,6 +12,7 @@ import io.tidemark.client.transport.Cluster;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /** Reads the pages of a question for stats, and merges their groups. The scheduler keeps each answer, so it counts on arrival. */
@@ -30,6 +32,7 @@ public final class StatsRead {
 
     // guarded by this
     private final Map<List<JsonNode>, GroupSums> groups = new HashMap<>();
+    private final Map<String, Long> withoutNumber = new HashMap<>();
     private long chars;
     private long uncompared;
     private JsonNode example = MissingNode.getInstance();
@@ -94,6 +97,12 @@ public final class StatsRead {
         caller.requireDecimalMark(fields);
         example = uncompared == 0 ? fields.at("/uncompared/example") : example;
         uncompared += fields.at("/uncompared/count").asLong();
+        for (int i = 0; i < fields.path("without_number").size(); i++) {
+            withoutNumber.merge(
+                    request.at("/stats/numbers/" + i).asText(),
+                    fields.at("/without_number/" + i).asLong(),
+                    Long::sum);
+        }
         fields.path("lost").forEach(lost -> lose(lost, "were deleted before the read reached them"));
         fields.path("too_large")
                 .forEach(lost -> lose(lost, "are too large, cannot be decoded, or have too long a name for a group"));
@@ -124,12 +133,30 @@ public final class StatsRead {
         }
     }
 
+    /** Returns how many records of the groups have no number in a field of {@code numbers}. */
+    public synchronized long withoutNumber(String field) {
+        return withoutNumber.getOrDefault(field, 0L);
+    }
+
+    private void warnIfEmpty(String list, BiPredicate<Group, String> has) {
+        for (JsonNode field : request.path("stats").path(list)) {
+            if (groups.values().stream().anyMatch(group -> group.count() > 0)
+                    && groups.values().stream().noneMatch(group -> has.test(group, field.asText()))) {
+                caller.warn("No group has a value for the field " + field.asText() + ".");
+            }
+        }
+    }
+
     private synchronized Stats answer(Map<Integer, Long> heldBack) {
         if (uncompared > 0) {
             caller.warn(uncompared + (uncompared == 1 ? " record has" : " records have")
                     + " a value that could not be added or compared, such as " + example.path("value") + " in "
-                    + example.path("field").asText() + ". A sum leaves out that value, and a condition its record.");
+                    + example.path("field").asText() + ". A sum takes only numbers, and a record counts only if it"
+                    + " meets the conditions. To see such values, group by that field, or ask for its last value.");
         }
+        warnIfEmpty("group_by", (group, field) -> group.name(field).isPresent());
+        warnIfEmpty("numbers", (group, field) -> group.numbers(field).isPresent());
+        warnIfEmpty("last", (group, field) -> !group.last(field).isNull());
         return new Stats(
                 List.copyOf(groups.values().stream().sorted(GroupSums.ORDER).toList()), uncompared, heldBack);
     }
