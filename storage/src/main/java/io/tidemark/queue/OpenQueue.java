@@ -57,6 +57,7 @@ record OpenQueue(Topic topic, GroupId group, QueueEntry entry, GroupConfig confi
                 config.deliveryCountLimit(),
                 config.maxRecordLocks(),
                 deadLetterTopic().isPresent(),
-                config.retryBackoff().toMillis());
+                config.retryBackoff().toMillis(),
+                config.deadLetterTopic().equals(Optional.of(topic.name())));
     }
 }

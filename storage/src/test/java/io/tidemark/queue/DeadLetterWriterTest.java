@@ -41,6 +41,36 @@ final class DeadLetterWriterTest {
     }
 
     @Test
+    void letterWhoseRepairKeepsFailingStaysOpenAndComesEveryQuarterOfAnHour() {
+        log.append(0, 1);
+        log.acknowledge(say(REJECT, log.receive(1)));
+        QueueName repair = new QueueName(LETTERS, QUEUE.group());
+        value(log.admin.create(repair, Optional.of(QueueEntry.EARLIEST), List.of()));
+
+        for (int delivery = 1; delivery <= 20; delivery++) {
+            Received got = value(log.queues.receive(repair, all(), page(1, 1 << 20)));
+            assertThat(QueueTestLog.deliveryCounts(got)).containsExactly(Math.min(delivery, 6));
+            if (delivery % 7 == 0) {
+                log.env.passes(EXPIRY);
+                continue;
+            }
+            value(log.queues.acknowledge(repair, all(say(RELEASE, got))));
+            if (delivery >= 5) {
+                log.env.passes(Duration.ofMinutes(14));
+                assertThat(offsets(value(log.queues.receive(repair, all(), page(1, 1 << 20)))))
+                        .isEmpty();
+                log.env.passes(Duration.ofMinutes(1));
+            }
+            assertThat(value(log.admin.describe(repair)).lag()).isOne();
+        }
+
+        Received last = value(log.queues.receive(repair, all(), page(1, 1 << 20)));
+        value(log.queues.acknowledge(repair, all(say(REJECT, last))));
+        assertThat(value(log.admin.describe(repair)).lag()).isZero();
+        assertThat(letters(log)).hasSize(1);
+    }
+
+    @Test
     void rejectedRecordIsCopiedWithHeadersThatNameIt() {
         List<RecordHeader> headers = List.of(header("trace", "abc"), header("__dlq.errors.offset", "99"));
         log.append(log.sized(1), new NewRecord(5, Optional.of(Bytes.utf8("k")), Optional.of(Bytes.utf8("v")), headers));

@@ -40,7 +40,7 @@ final class SharePlanTest {
     private static final List<Mark.State> STATES = List.of(Mark.State.HELD, Mark.State.FREE, Mark.State.DEAD);
     private static final String SIGNS = "HFX";
 
-    private ShareRules rules = new ShareRules(5, 200, true, 0);
+    private ShareRules rules = new ShareRules(5, 200, true, 0, false);
     private OffsetRange log = new OffsetRange(0, NEXT);
 
     @ParameterizedTest
@@ -103,7 +103,7 @@ final class SharePlanTest {
 
     @Test
     void rejectionWithoutDeadLettersFinishesTheRecord() {
-        rules = new ShareRules(5, 200, false, 0);
+        rules = new ShareRules(5, 200, false, 0, false);
         SharePlan plan = plan(Map.of(OWN, lease("10 H1", NOW_MS)));
 
         plan.acknowledge(acknowledgement(REJECT, "10 10", Optional.empty()), LOCK);
@@ -167,7 +167,7 @@ final class SharePlanTest {
     @ParameterizedTest
     @CsvSource({"100, 500, 98", "200, 150, 150", "1, 500, 0"})
     void claimsTogetherEndAtTheSpanAndAtTheEndOfTheLog(int maxSpan, int available, int claimed) {
-        rules = new ShareRules(5, maxSpan, true, 0);
+        rules = new ShareRules(5, maxSpan, true, 0, false);
         log = new OffsetRange(0, NEXT + available);
         SharePlan plan = plan(Map.of(OTHER, lease("10 H1 H1", NOW_MS)));
 
@@ -215,7 +215,7 @@ final class SharePlanTest {
     })
     void settledLeaseWaitsForTheRecordThatHasFailedMostOftenUnderItsLock(
             String before, Acknowledgement.Type type, String range, long waitMs) {
-        rules = new ShareRules(10, 200, true, 10_000);
+        rules = new ShareRules(10, 200, true, 10_000, false);
         SharePlan plan = plan(Map.of(OWN, lease(before, NOW_MS)));
 
         plan.acknowledge(acknowledgement(type, range, Optional.empty()), LOCK);
@@ -226,7 +226,7 @@ final class SharePlanTest {
 
     @Test
     void waitBeginsOnceTheDeadLetterOfANeighbourIsWritten() {
-        rules = new ShareRules(5, 200, true, 10_000);
+        rules = new ShareRules(5, 200, true, 10_000, false);
         SharePlan plan = plan(Map.of(OWN, lease("10 F2 X1", NOW_MS)));
 
         plan.correct(new Correction(OWN, Correction.Reason.COPIED, List.of(11L)));
@@ -236,7 +236,7 @@ final class SharePlanTest {
 
     @Test
     void expiredLockIsDeliveredAgainWithoutAWait() {
-        rules = new ShareRules(5, 200, true, 600_000);
+        rules = new ShareRules(5, 200, true, 600_000, false);
         SharePlan plan = plan(Map.of(OTHER, lease("10 H1 H1", NOW_MS - 3_000)));
 
         plan.acquire(1, LOCK, false);
@@ -265,7 +265,7 @@ final class SharePlanTest {
         "10 H1 - F1 - - - F1, 5, 10 H1 - F1 - - - F1, 1"
     })
     void claimThatLacksRoomCutsTheWidestGapOutOfAWaitingLease(String before, int wanted, String after, int claimed) {
-        rules = new ShareRules(5, 8, true, 0);
+        rules = new ShareRules(5, 8, true, 0, false);
         log = new OffsetRange(0, NEXT + 100);
         SharePlan plan = plan(Map.of(OTHER, lease(before, NOW_MS + 5_000)));
 
