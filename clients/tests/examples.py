@@ -486,6 +486,8 @@ def run_inbox():
     for event_id, bodies in ("e-2", ["same"] * 4), ("e-3", [f"try {n}" for n in range(4)]):
         answers = [json.loads(text) for text, _ in at_once(request(event_id, body) for body in bodies)]
         assert (answers.count(stored), answers.count(repeated)) == (1, 3), answers
+    odd_id = "é 6" + "x" * 300
+    assert [json.loads(output(request(odd_id, "x"))) for _ in range(2)] == [stored, repeated]
     # A record without an idempotency key stands for one that is older than 24 hours.
     call("POST", "/topics/inbox/records", {"key": {"type": "STRING", "data": "e-4"}})
     assert json.loads(output(request("e-4", "late"))) == repeated
@@ -493,7 +495,7 @@ def run_inbox():
     for refused in request("e-5", "x", key=b"other"), request("e-5", "x", age=600), unsigned:
         assert json.loads(output(refused)) == {"statusCode": 401}
     keys = sorted(each["key"]["data"] for each in call("GET", "/topics/inbox/records")["data"])
-    assert keys == ["e-1", "e-2", "e-3", "e-4"], keys
+    assert keys == ["e-1", "e-2", "e-3", "e-4", odd_id], keys
     print("libraries: the inbox stores each event of a webhook once, and refuses a wrong signature")
 
 
