@@ -4453,10 +4453,11 @@ components:
         replay:
           description: only if this is a replay. Its times are epoch milliseconds.
           type: object
-          required: [subscription_name, mark, from, to, conditions]
+          required: [subscription_name, mark, handled, from, to, conditions]
           properties:
             subscription_name: {type: string, description: the subscription whose records it sends again}
             mark: {type: integer, format: int64, description: "its start, and the value of the header `tidemark-replay`"}
+            handled: {type: integer, format: int64, description: how many records the function has handled}
             from: {type: integer, format: int64}
             to: {type: [integer, "null"], format: int64}
             conditions: {type: string, description: "the other fields of its request as JSON; empty without any; a fixed text once it is DONE and an hour old"}

@@ -13,7 +13,6 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.Sha256;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.subscription.RedriveStore;
@@ -112,19 +111,28 @@ public final class DeadLetterTopics {
     public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> letters) {
         return PartitionErrorConverter.guard(topic, () -> {
             TreeMap<Long, NewRecord> kept = new TreeMap<>(letters);
-            boolean hasKeys =
-                    kept.values().stream().anyMatch(letter -> letter.key().isPresent());
-            Map<Bytes, Long> tombstones = hasKeys ? erased.read(read, kept.firstKey()) : Map.of();
+            ErasedKeys.Check check = erased.check(kept.firstKey());
             kept.entrySet()
-                    .removeIf(letter -> letter.getKey()
-                            <= letter.getValue()
-                                    .key()
-                                    .map(key -> tombstones.get(Sha256.of(key.asByteBuffer())))
-                                    .orElse(-1L));
+                    .removeIf(each ->
+                            check.covers(read, each.getKey(), each.getValue().key()));
             return kept.isEmpty()
                     ? ResultOrError.of(0L)
                     : write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
         });
+    }
+
+    /**
+     * Returns a test for the records of one call of a redrive or a replay: whether an erasure covers the value, in the partition
+     * {@code read} or in that of its origin. No tombstone would follow such a value.
+     */
+    public Predicate<DeliveredRecord> erasedValues(TopicPartition read) {
+        ErasedKeys.Check check = erased.check(0);
+        return each -> each.record().value().isPresent()
+                && (check.covers(read, each.record().offset(), each.record().key())
+                        || check.covers(
+                                each.source(),
+                                each.sourceOffset(),
+                                each.record().key()));
     }
 
     private ResultOrError<BatchAppendResult> write(TopicName topic, List<NewRecord> letters) {

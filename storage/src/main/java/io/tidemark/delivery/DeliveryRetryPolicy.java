@@ -5,7 +5,6 @@ import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.State;
-import io.tidemark.layout.SubscriptionCursor.Totals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -188,7 +187,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
     private static Decision deadLetter(SubscriptionCursor cursor, DeliveredRecord record, int inARow, String error) {
         SubscriptionCursor passed = cursor.at(record.record().offset() + 1)
                 .with(State.ACTIVE, new Attempts(1, 0, 0, Instant.EPOCH, inARow, shortened(error)))
-                .with(new Totals(cursor.totals().skipped(), cursor.totals().deadLetters() + 1));
+                .with(cursor.totals().plus(0, 1, 0));
         return new Decision(passed, Optional.of(record));
     }
 

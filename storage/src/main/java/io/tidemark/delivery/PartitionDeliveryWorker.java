@@ -35,7 +35,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -59,6 +61,9 @@ final class PartitionDeliveryWorker {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
     private static final Duration STORE_RETRY = Duration.ofSeconds(1);
+
+    /** Fetched records serve for this long, so that a slow function does not get them long after their erasure. */
+    private static final Duration FETCH_LIFE = Duration.ofMinutes(1);
 
     private static final int QUICK_RETRIES = 3;
     private static final int FETCH_BYTES = 4 << 20;
@@ -161,7 +166,12 @@ final class PartitionDeliveryWorker {
         private Subscription subscription;
         private DeliveryRetryPolicy rules;
         private int ownFailures;
+        private long lastWritten;
         private Optional<HeldBatches> ahead = Optional.empty();
+        private Instant aheadEnd = Instant.EPOCH;
+
+        /** The settings were read after this revision of the cursor. Whoever changes them then changes the cursor. */
+        private long settingsRevision;
 
         /** The last stable offset at the time of the last fetch. */
         private long fetchedStable;
@@ -196,6 +206,7 @@ final class PartitionDeliveryWorker {
 
         void from(Optional<SubscriptionCursor> first) {
             Optional<SubscriptionCursor> cursor = first;
+            settingsRevision = first.orElseThrow().revision();
             try (reserved;
                     kept) {
                 while (cursor.isPresent()) {
@@ -243,7 +254,9 @@ final class PartitionDeliveryWorker {
             if (notBefore.isAfter(now)) {
                 environment.sleeper().sleep(Duration.between(now, notBefore));
             }
-            return deliver(cursor);
+            boolean isCurrent = cursor.revision() == settingsRevision && !notBefore.isAfter(now);
+            settingsRevision = cursor.revision();
+            return isCurrent || readSettings() ? deliver(cursor) : Optional.empty();
         }
 
         private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor) {
@@ -251,7 +264,7 @@ final class PartitionDeliveryWorker {
                     new TopicPartition(subscription.topic(), id.partition().partition());
             kept.dropIfChanged(subscription, cursor);
             long from = kept.unreadFrom(cursor);
-            if (ahead.filter(fetched -> fetched.contains(from)).isEmpty()) {
+            if (ahead.filter(fetched -> fetched.contains(from)).isEmpty() || now().isAfter(aheadEnd)) {
                 ahead = Optional.empty();
                 reserved.renew(FETCH_BYTES);
                 if (deadline.hasPassed(environment.clock())) {
@@ -274,10 +287,10 @@ final class PartitionDeliveryWorker {
                         found.nextOffset(),
                         found.visibleBatches(IsolationLevel.READ_COMMITTED),
                         found.sizeBytes()));
+                aheadEnd = now().plus(FETCH_LIFE);
                 fetchedStable = found.lastStableOffset();
-                // A busy partition keeps a run going. Records that are newer than a change of the settings must see it.
+                // A change of the settings can stop before it has reached the cursor.
                 if (fetchedFrom.isPresent() && !found.batches().isEmpty() && !readSettings()) {
-                    subscriptions.deleteCursor(id, subscription.incarnationId());
                     return Optional.empty();
                 }
                 fetchedFrom = Optional.of(from);
@@ -304,12 +317,13 @@ final class PartitionDeliveryWorker {
             return deliver(name, cursor, ((ResultOrError.Success<RecordFilter>) filter).value());
         }
 
-        /** Returns false if the subscription was deleted. */
+        /** If the subscription was deleted, deletes the cursor and returns false. */
         private boolean readSettings() {
             Optional<Subscription> current = subscriptions
                     .find(id.partition().topic(), id.subscription())
                     .filter(found -> found.incarnationId() == subscription.incarnationId());
-            subscription = current.orElse(subscription);
+            current.ifPresentOrElse(
+                    found -> subscription = found, () -> subscriptions.deleteCursor(id, subscription.incarnationId()));
             rules = new DeliveryRetryPolicy(subscription);
             return current.isPresent();
         }
@@ -321,7 +335,9 @@ final class PartitionDeliveryWorker {
                 try {
                     unpacked = unpack(name, cursor, filter, forRecords);
                 } catch (StoreUnavailableException e) {
-                    return tryLater(cursor, "cannot read a schema: " + e.kind().advice());
+                    return tryLater(
+                            cursor,
+                            "cannot read a schema or an erasure: " + e.kind().advice());
                 } catch (RecordFilter.UndecidedException e) {
                     return tryLater(cursor, String.valueOf(e.getMessage()));
                 }
@@ -355,7 +371,7 @@ final class PartitionDeliveryWorker {
                     fetchedStable,
                     reader.decoders().get(),
                     filter,
-                    this::isLeftOut));
+                    leftOut(deadLetters.erasedValues(name))));
             Optional<RecordsToDeliver> next = Optional.of(records.get());
             // A call that needed all the memory would wait for ever while small calls overlap.
             long sizeBytes = Math.min(next.get().sizeBytes(), HeapShare.DELIVERED_RECORDS.bytes() / 2);
@@ -368,13 +384,17 @@ final class PartitionDeliveryWorker {
             return deadline.hasPassed(environment.clock()) ? next : Optional.of(records.get());
         }
 
-        private boolean isLeftOut(StoredRecord record) {
-            return subscription
+        /** Live delivery needs no test for erasures, because the tombstone follows. */
+        private BiPredicate<StoredRecord, DeliveredRecord> leftOut(Predicate<DeliveredRecord> isErased) {
+            return (record, sent) -> subscription
                     .replay()
                     .map(Subscription.Replay::selection)
-                    .map(range -> record.timestampMs() < range.fromMs() || record.timestampMs() >= range.toMs())
+                    .map(range -> record.timestampMs() < range.fromMs()
+                            || record.timestampMs() >= range.toMs()
+                            || isErased.test(sent))
                     .orElseGet(() -> subscription.isRedrive()
-                            && DeadLetterTopics.isOfDeletedTopic(record, partition.topic(), source, this::hasNeverHad));
+                            && (DeadLetterTopics.isOfDeletedTopic(record, partition.topic(), source, this::hasNeverHad)
+                                    || isErased.test(sent)));
         }
 
         /** Returns whether the live topic ends before the place that this letter names, or has another record there. */
@@ -476,21 +496,18 @@ final class PartitionDeliveryWorker {
                     id.partition().partition(),
                     subscription.name(),
                     skipped);
-            Totals totals = new Totals(
-                    cursor.totals().skipped() + skipped, cursor.totals().deadLetters());
-            return replace(cursor, cursor.at(logStart).with(totals));
+            return replace(cursor, cursor.at(logStart).with(cursor.totals().plus(skipped, 0, 0)));
         }
 
         /** Takes the lease, and then calls the function, or first waits for more records. */
         private Optional<SubscriptionCursor> send(SubscriptionCursor cursor, RecordsToDeliver next, boolean waits) {
             SubscriptionCursor leased = rules.passOver(cursor, next.start());
             if (!isLeasedForACall(cursor) || (waits && !leased.equals(cursor))) {
-                ConditionalWriteResult<SubscriptionCursor> taken =
-                        subscriptions.replace(id, Optional.of(cursor), leased.with(newLease()));
-                if (taken instanceof ConditionalWriteResult.ConditionFailed<SubscriptionCursor> failed) {
-                    return failed.current();
+                Optional<SubscriptionCursor> taken = replace(cursor, leased.with(newLease()));
+                if (!isOwnWrite(taken)) {
+                    return taken;
                 }
-                leased = ((ConditionalWriteResult.Applied<SubscriptionCursor>) taken).item();
+                leased = taken.orElseThrow();
             }
             if (waits) {
                 kept.keep(subscription, leased, next);
@@ -531,17 +548,32 @@ final class PartitionDeliveryWorker {
                 }
             }
             ownFailures = 0;
-            return save(leased, after, after.next() < sent.stable());
+            long passed = sent.records().stream()
+                    .filter(each -> each.record().offset() < after.next())
+                    .count();
+            long handled = subscription.isReplay()
+                    ? passed - decision.deadLetter().stream().count()
+                    : 0;
+            return save(leased, after.with(after.totals().plus(0, 0, handled)), after.next() < sent.stable());
         }
 
         /**
          * Stores the delivery progress, and returns the stored cursor. Keeps the lease only if records remain and this
-         * worker can deliver them within {@link #MAX_PAUSE}.
+         * worker can deliver them within {@link #MAX_PAUSE}. The progress outlasts a pause and a change of the settings,
+         * but not a seek, which changes the lease.
          */
         private Optional<SubscriptionCursor> save(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
             boolean mustWait = next.attempts().notBefore().isAfter(now().plus(MAX_PAUSE));
-            return replace(expected, next.with(hasMore && !mustWait ? newLease() : Optional.empty()));
+            Optional<SubscriptionCursor> current =
+                    replace(expected, next.with(hasMore && !mustWait ? newLease() : Optional.empty()));
+            if (isOwnWrite(current) || next.next() == expected.next()) {
+                return current;
+            }
+            return current.flatMap(
+                    found -> found.next() == expected.next() && found.lease().equals(expected.lease())
+                            ? save(found, found.withProgressOf(next), true)
+                            : current);
         }
 
         /**
@@ -573,9 +605,15 @@ final class PartitionDeliveryWorker {
                 counts.accept(new Totals(
                         next.totals().skipped() - expected.totals().skipped(),
                         next.totals().deadLetters() - expected.totals().deadLetters()));
+                lastWritten = applied.item().revision();
+                settingsRevision = expected.revision() == settingsRevision ? lastWritten : settingsRevision;
                 return Optional.of(applied.item());
             }
             return ((ConditionalWriteResult.ConditionFailed<SubscriptionCursor>) outcome).current();
+        }
+
+        private boolean isOwnWrite(Optional<SubscriptionCursor> cursor) {
+            return cursor.filter(found -> found.revision() == lastWritten).isPresent();
         }
 
         private boolean isHolder(SubscriptionCursor cursor) {

@@ -16,7 +16,7 @@ import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -44,7 +44,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
      *
      * @param before the records that were selected from earlier fetches, if any. They come first.
      * @param decoder is used if the subscription has filters, or asks for JSON. It throws if the store fails.
-     * @param isLeftOut sees each record as it is stored, before the filter
+     * @param isLeftOut sees each record as it is stored and as it would be sent, before the decoder and the filter
      */
     static RecordsToDeliver of(
             Subscription subscription,
@@ -55,7 +55,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             long lastStableOffset,
             UnaryOperator<DeliveredRecord> decoder,
             RecordFilter filter,
-            Predicate<StoredRecord> isLeftOut) {
+            BiPredicate<StoredRecord, DeliveredRecord> isLeftOut) {
         long stable = Math.min(lastStableOffset, cursor.until().orElse(Long.MAX_VALUE));
         int limit = cursor.attempts().batchSize() == 0
                 ? subscription.settings().batchSize()
@@ -93,7 +93,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         private final boolean sendsJson;
         private final UnaryOperator<DeliveredRecord> decoder;
         private final RecordFilter filter;
-        private final Predicate<StoredRecord> isLeftOut;
+        private final BiPredicate<StoredRecord, DeliveredRecord> isLeftOut;
         private final TopicPartition partition;
         private final long next;
         private final int limit;
@@ -108,7 +108,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
                 Subscription subscription,
                 UnaryOperator<DeliveredRecord> decoder,
                 RecordFilter filter,
-                Predicate<StoredRecord> isLeftOut,
+                BiPredicate<StoredRecord, DeliveredRecord> isLeftOut,
                 TopicPartition partition,
                 long next,
                 int limit) {
@@ -139,10 +139,10 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             if (record.offset() < next) {
                 return true;
             }
-            if (isLeftOut.test(record)) {
+            DeliveredRecord stored = delivered(record);
+            if (isLeftOut.test(record, stored)) {
                 return goOnAfter(record);
             }
-            DeliveredRecord stored = delivered(record);
             DeliveredRecord decoded = decoder.apply(stored);
             Verdict verdict = filter.test(decoded);
             if (verdict == Verdict.PASSED_OVER) {
@@ -189,12 +189,12 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         }
 
         private boolean takeUnlessPassedOver(StoredRecord tooLarge, boolean hasNoContent) {
+            DeliveredRecord stored = delivered(tooLarge);
             // A replay needs only the timestamp to leave a record out.
-            if (hasNoContent && !(replay.isPresent() && isLeftOut.test(tooLarge))) {
+            if (hasNoContent && !(replay.isPresent() && isLeftOut.test(tooLarge, stored))) {
                 return takeTooLarge(delivered(DeadLetterTopics.withoutContent(tooLarge)));
             }
-            DeliveredRecord stored = delivered(tooLarge);
-            return (isLeftOut.test(tooLarge) || filter.test(stored) == Verdict.PASSED_OVER)
+            return (isLeftOut.test(tooLarge, stored) || filter.test(stored) == Verdict.PASSED_OVER)
                     ? cut(tooLarge.offset() + 1)
                     : takeTooLarge(stored);
         }

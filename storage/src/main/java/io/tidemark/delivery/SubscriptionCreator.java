@@ -10,6 +10,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.RedriveStore;
 import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Creates subscriptions. Thread-safe.
@@ -102,8 +104,19 @@ public record SubscriptionCreator(
                         topic))
                 .map(stored -> {
                     store.updateFollowersOf(stored);
+                    existing.filter(old -> !old.equals(stored)).ifPresent(old -> announce(stored, topic));
                     return stored;
                 });
+    }
+
+    /** Gives each cursor a new revision, so that a running delivery reads the settings before its next call. */
+    private void announce(Subscription owner, Topic topic) {
+        Stream.concat(Stream.of(owner), store.followersOf(owner).stream())
+                .forEach(each -> forEachPartition(topic, number -> {
+                    PartitionId partition = new PartitionId(each.topicId(), number);
+                    store.changeCursor(each, partition, cursor -> cursor);
+                    store.wake(partition);
+                }));
     }
 
     private static Settings settings(SubscriptionRequest request, long start) {

@@ -201,8 +201,7 @@ public final class SubscriptionService {
         Optional<Duration> behind = lag > 0 ? SubscriptionDeliveryStarter.lag(cursor, snapshot, now) : Optional.empty();
         // Deleted offsets count as skipped before a delivery has stored that, unless a running call can have them.
         long deleted = cursor.isLeased(now) ? 0 : dropped.keptBetween(cursor.next(), Math.min(next, end));
-        Totals totals =
-                new Totals(cursor.totals().skipped() + deleted, cursor.totals().deadLetters());
+        Totals totals = cursor.totals().plus(deleted, 0, 0);
         SubscriptionCursor shown = cursor.isLeased(now) ? cursor : cursor.with(Optional.empty());
         return new SubscriptionStatus.Progress(partition.partition(), shown.with(totals), lag, behind);
     }
@@ -259,7 +258,7 @@ public final class SubscriptionService {
                 partition,
                 cursor -> isForwardOnly && cursor.next() > offset
                         ? cursor
-                        : cleared(cursor).at(offset));
+                        : cleared(cursor).soughtTo(offset));
         store.wake(partition);
     }
 

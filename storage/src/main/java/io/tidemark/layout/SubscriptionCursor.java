@@ -52,6 +52,7 @@ public record SubscriptionCursor(
     private static final String ERROR = "error";
     private static final String SKIPPED = "skipped";
     private static final String DEAD = "dead";
+    private static final String HANDLED = "handled";
     private static final String UNTIL = "until";
 
     /** The delivery state. Stored as the constant's name in lower case. */
@@ -100,8 +101,17 @@ public record SubscriptionCursor(
      *
      * @param skipped number of offsets that were deleted before they were delivered
      * @param deadLetters number of records sent to the dead-letter topic
+     * @param handled number of records that the function has handled; only a replay counts them
      */
-    public record Totals(long skipped, long deadLetters) {}
+    public record Totals(long skipped, long deadLetters, long handled) {
+        public Totals(long skipped, long deadLetters) {
+            this(skipped, deadLetters, 0);
+        }
+
+        public Totals plus(long moreSkipped, long moreLetters, long moreHandled) {
+            return new Totals(skipped + moreSkipped, deadLetters + moreLetters, handled + moreHandled);
+        }
+    }
 
     /**
      * Returns the cursor of a new subscription.
@@ -174,6 +184,18 @@ public record SubscriptionCursor(
         return new SubscriptionCursor(subscription, next, state, newLease, attempts, totals, until, revision);
     }
 
+    /** Keeps a pause and the end of this cursor. */
+    public SubscriptionCursor withProgressOf(SubscriptionCursor other) {
+        return at(other.next)
+                .with(state == State.PAUSED ? state : other.state, other.attempts)
+                .with(other.totals);
+    }
+
+    /** Also changes the lease, so that its holder sees a seek to the offset of the running call. */
+    public SubscriptionCursor soughtTo(long offset) {
+        return at(offset).with(lease.map(held -> new Lease(held.holder, held.end.plusMillis(1))));
+    }
+
     public SubscriptionCursor endingAt(long offset) {
         return new SubscriptionCursor(
                 subscription, next, state, lease, attempts, totals, Optional.of(offset), revision);
@@ -208,7 +230,7 @@ public record SubscriptionCursor(
         lease.ifPresent(held -> item.set(HOLDER, ItemValue.of(held.holder()))
                 .set(LEASE_END, ItemValue.of(held.end().toEpochMilli())));
         until.ifPresent(offset -> item.set(UNTIL, ItemValue.of(offset)));
-        return item.build();
+        return (totals.handled() == 0 ? item : item.set(HANDLED, ItemValue.of(totals.handled()))).build();
     }
 
     public static SubscriptionCursor decode(ItemKey key, Item item) {
@@ -225,7 +247,10 @@ public record SubscriptionCursor(
                         time(attributes, NOT_BEFORE),
                         Math.toIntExact(attributes.number(DEAD_IN_A_ROW)),
                         attributes.text(ERROR)),
-                new Totals(attributes.number(SKIPPED), attributes.number(DEAD)),
+                new Totals(
+                        attributes.number(SKIPPED),
+                        attributes.number(DEAD),
+                        item.attribute(HANDLED).isPresent() ? attributes.number(HANDLED) : 0),
                 item.attribute(UNTIL).map(present -> attributes.number(UNTIL)),
                 attributes.number(REVISION));
     }

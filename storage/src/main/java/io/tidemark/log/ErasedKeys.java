@@ -32,6 +32,21 @@ public final class ErasedKeys {
         this.fetcher = fetcher;
     }
 
+    /** Says whether a record is the tombstone of an erasure, or lies before it and has its key. Used by one thread. */
+    public interface Check {
+        boolean covers(TopicPartition partition, long offset, Optional<Bytes> key);
+    }
+
+    /** Returns a check for offsets from this one on. It reads the orders of a partition once, for its first key. */
+    public Check check(long from) {
+        Map<TopicPartition, Map<Bytes, Long>> known = new HashMap<>();
+        return (partition, offset, key) -> key.map(bytes -> Sha256.of(bytes.asByteBuffer()))
+                .map(hash -> known.computeIfAbsent(partition, name -> read(name, from))
+                        .get(hash))
+                .filter(tombstone -> offset <= tombstone)
+                .isPresent();
+    }
+
     /** Returns the offset of the last tombstone of each key, by the key's SHA-256. Leaves out those below {@code from}. */
     public Map<Bytes, Long> read(TopicPartition name, long from) {
         if (!(partitions.find(name) instanceof ResultOrError.Success<ResolvedPartition> found)) {

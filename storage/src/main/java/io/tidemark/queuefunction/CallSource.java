@@ -170,11 +170,12 @@ final class CallSource {
     ResultOrError<Taken> takeLetters(QueueFunction function) {
         Redrive redrive = function.redrive().orElseThrow();
         Settings settings = function.settings();
+        var isErased = log.deadLetters().erasedValues(new TopicPartition(redrive.topic(), 0));
         return PartitionErrorConverter.guard(queue.name().topic(), () -> {
             ResultOrError<Letters> letters =
                     log.topics().describe(redrive.topic()) instanceof ResultOrError.Success<Topic> topic
                                     && topic.value().id().equals(redrive.letters())
-                            ? new LetterReader(queue, redrive, batchSize(settings), room(settings))
+                            ? new LetterReader(queue, redrive, batchSize(settings), room(settings), isErased)
                                     .read(log.fetcher(), topic.value())
                             : ResultOrError.of(Letters.ending(redrive));
             return letters.map(call -> new Taken(List.of(call), 0, Optional.empty()));

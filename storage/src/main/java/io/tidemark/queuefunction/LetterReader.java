@@ -27,9 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Reads the dead letters for one call of a redrive. It passes over those of other queues. Not thread-safe. */
+/** Reads the dead letters for one call of a redrive. It passes over those of other queues, and erased ones. Not thread-safe. */
 final class LetterReader {
     private static final int FETCH_BYTES = 1 << 20;
 
@@ -37,6 +38,7 @@ final class LetterReader {
     private final Redrive redrive;
     private final int batchSize;
     private final EventRoom room;
+    private final Predicate<DeliveredRecord> isErased;
     private final List<DeadLetter> letters = new ArrayList<>();
     private final List<DeliveredRecord> sent = new ArrayList<>();
     private long next;
@@ -118,7 +120,9 @@ final class LetterReader {
         }
     }
 
-    LetterReader(QueueHandle queue, Redrive redrive, int batchSize, EventRoom room) {
+    LetterReader(
+            QueueHandle queue, Redrive redrive, int batchSize, EventRoom room, Predicate<DeliveredRecord> isErased) {
+        this.isErased = isErased;
         this.queue = queue;
         this.redrive = redrive;
         this.batchSize = redrive.batchSize() == 0 ? batchSize : Math.min(batchSize, redrive.batchSize());
@@ -179,6 +183,9 @@ final class LetterReader {
         TopicPartition source = new TopicPartition(queue.name().topic(), letter.partition());
         DeliveredRecord record = new DeliveredRecord(source, letter.offset(), batch.timestampType(), letter.content())
                 .withDeliveryCount(letter.deliveries() + 1);
+        if (isErased.test(record)) {
+            return true;
+        }
         if (!letter.hasContent() || record.maxJsonBytes() > EventRoom.BYTES) {
             return letters.isEmpty() && letters.add(letter);
         }

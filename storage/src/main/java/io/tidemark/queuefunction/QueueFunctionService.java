@@ -208,8 +208,11 @@ public final class QueueFunctionService {
     private ResultOrError<QueueFunctionItem> require(QueueHandle queue) {
         return store.find(queue)
                 .map(ResultOrError::of)
-                .orElseGet(() -> ResultOrError.failure(
-                        KafkaError.RESOURCE_NOT_FOUND, "The " + queue.name() + " has no function."));
+                .orElseGet(
+                        () -> ResultOrError.failure(
+                                KafkaError.RESOURCE_NOT_FOUND,
+                                "The " + queue.name()
+                                        + " has no function. In place of a pause, stop its workers. In place of a redrive, let them work on the dead letters."));
     }
 
     /** Gives the function the queue's dead letters that exist now, except those that an earlier redrive has passed. */

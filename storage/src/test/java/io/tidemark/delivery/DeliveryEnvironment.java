@@ -46,6 +46,9 @@ final class DeliveryEnvironment {
     /** The record values that the subscriber's function has received: one list per call, in order. */
     final List<List<String>> calls = new ArrayList<>();
 
+    /** The function of each call, in order. */
+    final List<String> functions = new ArrayList<>();
+
     /** All records that the function has received, in order. */
     final List<DeliveredRecord> received = new ArrayList<>();
 
@@ -199,6 +202,7 @@ final class DeliveryEnvironment {
                 .map(delivered -> delivered.record().value().map(Bytes::utf8).orElse("(tombstone)"))
                 .toList();
         calls.add(values);
+        functions.add(name);
         received.addAll(records);
         times.add(log.now());
         return function.apply(values);

@@ -113,10 +113,12 @@ final class RedriveTest {
                 new TopicPartition(QUEUE.topic(), 0),
                 BatchWriter.plain(List.of(record), Optional.empty())));
         giveUpAll();
-        value(env.deliver
-                .erasures()
-                .erase(new TopicPartition(FunctionEnvironment.LETTERS, 0), Bytes.utf8("ann"), RequestDeadline.NONE));
-        env.answer(call -> FAILED);
+        env.answer(call -> {
+            value(env.deliver
+                    .erasures()
+                    .erase(new TopicPartition(LETTERS, 0), Bytes.utf8("ann"), RequestDeadline.NONE));
+            return FAILED;
+        });
 
         redrive();
 
@@ -124,6 +126,26 @@ final class RedriveTest {
         assertThat(env.letters())
                 .extracting(letter -> letter.value().isPresent())
                 .containsExactly(true, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void letterOfAnErasedKeyIsPassedOver(boolean hasOrderAmongTheLetters) {
+        List<NewRecord> records = Stream.of("ann", "bob")
+                .map(name -> Optional.of(Bytes.utf8(name)))
+                .map(name -> new NewRecord(env.log.clock().millis(), name, name, List.of()))
+                .toList();
+        TopicPartition source = new TopicPartition(QUEUE.topic(), 1);
+        value(TestEnvironment.produce(env.deliver, source, BatchWriter.plain(records, Optional.empty())));
+        giveUpAll();
+        value(env.functions.pause(QUEUE));
+        TopicPartition erased = hasOrderAmongTheLetters ? new TopicPartition(LETTERS, 0) : source;
+        value(env.deliver.erasures().erase(erased, Bytes.utf8("ann"), RequestDeadline.NONE));
+
+        redrive();
+
+        assertThat(env.values()).containsExactly(List.of("bob"));
+        assertThat(env.stored().redriveLag()).isZero();
     }
 
     private List<String> newLetters(int old) {

@@ -152,6 +152,12 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                                 "subscription_name",
                                 Replay.ownerOf(subscription.name()).value())
                         .put("mark", replay.mark())
+                        .put(
+                                "handled",
+                                status.partitions().stream()
+                                        .mapToLong(
+                                                each -> each.cursor().totals().handled())
+                                        .sum())
                         .put("from", replay.selection().fromMs())
                         .put(
                                 "to",

@@ -193,7 +193,8 @@ public final class SubscriptionsCommand implements Runnable {
         ApiClient api = connection.connect();
         if (api.find(name.path()).isPresent()) {
             throw new CommandFailure(
-                    "The subscription " + name.name + " exists. Change it with tidemark subscriptions configure.");
+                    "The subscription " + name.name + " exists. Change it with tidemark subscriptions configure"
+                            + (start.isEmpty() ? "." : ", and move it with tidemark subscriptions seek."));
         }
         api.bytes(ApiCall.json("PUT", name.path(), body).repeatable());
         listing.say("Created the subscription " + name.name + ".");
@@ -290,7 +291,12 @@ public final class SubscriptionsCommand implements Runnable {
                     + owner.topic + "." + owner.name + ".dead: " + sum(done, "dead_letters")
                     + ". Offsets that were deleted first: " + sum(done, "skipped") + ".");
         }
-        listing.say("The replay is done.");
+        long handled = done.at("/replay/handled").asLong();
+        if (handled == 0) {
+            throw new CommandFailure(
+                    "The replay has sent no record. The filters of " + owner.name + " or an erasure left all out.");
+        }
+        listing.say("The replay is done. The function has handled " + PartitionRange.count(handled) + ".");
     }
 
     @Command(description = "delete a subscription with its redrive and its replay; its dead letters stay")

@@ -254,7 +254,7 @@ final class DeliveryCommandsIT {
         String selection = " --from 2026-05-20T09:00 --to 10:00 --zone UTC --where city=Oslo";
 
         assertThat(run("subscriptions replay cities s --wait" + selection).out())
-                .contains("Replaying 2 records", "is done");
+                .contains("Replaying 2 records", "is done. The function has handled 2 records.");
 
         assertThat(received)
                 .map(record -> record.path("offset").asText())
@@ -287,6 +287,28 @@ final class DeliveryCommandsIT {
         Path declared = Files.writeString(folder.resolve("topics.json"), "{\"topics\":{\"sales\":{\"partitions\":1}}}");
         CommandResult apply = run("apply " + declared);
         assertThat(apply.out() + apply.err()).contains("subscription s").doesNotContain("s-replay");
+    }
+
+    @Test
+    void waitForAReplayFailsIfTheFiltersLeaveNoRecord() {
+        run("write carts {\"type\":\"cart\"}");
+        run("subscriptions create carts s --filters [{\"value\":{\"type\":[\"paid\"]}}]" + option);
+
+        CommandResult replay = result("subscriptions replay carts s --from -1h --where type=cart --wait");
+
+        assertThat(replay.status()).isOne();
+        assertThat(replay.err()).contains("has sent no record", "filters");
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void secondCreationWithAStartAdvisesASeek() {
+        run("write twice tea");
+        run("subscriptions create twice s" + option);
+
+        assertThat(result("subscriptions create twice s --start earliest" + option)
+                        .err())
+                .contains("subscriptions seek");
     }
 
     @Test
