@@ -47,7 +47,13 @@ import org.slf4j.LoggerFactory;
  * Delivers the records of one partition to the function of a subscription. Concurrent delivery runs for the same
  * partition are safe, because only the run that has the lease calls the function. Thread-safe.
  */
-final class PartitionDeliveryWorker {
+record PartitionDeliveryWorker(
+        SubscriptionStore subscriptions,
+        DeadLetterTopics deadLetters,
+        Reader reader,
+        DeliveryMemory memory,
+        DeliveryMemory recordMemory,
+        RuntimeEnvironment environment) {
     /**
      * Duration of a lease: a lock that lets only one worker deliver a partition's records to a subscriber. The lease
      * lasts longer than the subscribed function may run, so it cannot expire during an invocation.
@@ -70,33 +76,12 @@ final class PartitionDeliveryWorker {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDeliveryWorker.class);
 
-    private final SubscriptionStore subscriptions;
-    private final DeadLetterTopics deadLetters;
-    private final Reader reader;
-    private final DeliveryMemory memory;
-    private final DeliveryMemory recordMemory;
-    private final RuntimeEnvironment environment;
-
     record Reader(
             TopicAndPartitionFinder partitions,
             PartitionHeadStore heads,
             PartitionFetcher fetch,
             Supplier<UnaryOperator<DeliveredRecord>> decoders,
             RecordFilter.Compiler filters) {}
-
-    PartitionDeliveryWorker(
-            SubscriptionStore subscriptions,
-            DeadLetterTopics deadLetters,
-            Reader reader,
-            DeliveryPools pools,
-            RuntimeEnvironment environment) {
-        this.subscriptions = subscriptions;
-        this.deadLetters = deadLetters;
-        this.reader = reader;
-        this.memory = new DeliveryMemory(pools.batches());
-        this.recordMemory = pools.records();
-        this.environment = environment;
-    }
 
     /**
      * Delivers records until none are left, a failure requires a long backoff, or the deadline passes.

@@ -106,7 +106,8 @@ public final class SubscriptionService {
                 store,
                 log.deadLetters(),
                 new PartitionDeliveryWorker.Reader(log.partitions(), log.heads(), log.fetch(), log.decoders(), filters),
-                pools,
+                new DeliveryMemory(pools.batches()),
+                pools.records(),
                 environment);
         this.starter = new SubscriptionDeliveryStarter(store, log.heads(), log.reader(), environment);
         this.reader = log.reader();

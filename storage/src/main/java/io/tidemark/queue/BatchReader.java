@@ -14,16 +14,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /** Reads the log for share consumers. It uses the heads that the server has seen, where a Fetch would. Thread-safe. */
-final class BatchReader {
-    private final PartitionFetcher fetcher;
-    private final PartitionHeadStore heads;
-    private final NewRecordsWatcher watcher;
-
-    BatchReader(PartitionFetcher fetcher, PartitionHeadStore heads, NewRecordsWatcher watcher) {
-        this.fetcher = fetcher;
-        this.heads = heads;
-        this.watcher = watcher;
-    }
+record BatchReader(PartitionFetcher fetcher, PartitionHeadStore heads, NewRecordsWatcher watcher) {
 
     /** Reads in one request the heads that {@link #offsets} would read one by one. */
     void prepare(List<QueuePartition> partitions) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>An offset stays dead until its letter is appended. If that fails, the next taker of the lease tries again. So a
  * letter can be doubled, but it is lost only if its record is deleted first.
  */
-final class DeadLetterWriter {
+record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTopics topics, StoreClock clock) {
     static final String HEADER_PREFIX = "__dlq.errors.";
 
     /** A request copies this much of a lease. The rest waits for the next taker. */
@@ -44,18 +44,6 @@ final class DeadLetterWriter {
 
     private static final int HEADER_FRAME_BYTES = 10;
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
-
-    private final PartitionFetcher fetcher;
-    private final BatchCache cache;
-    private final DeadLetterTopics topics;
-    private final StoreClock clock;
-
-    DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTopics topics, StoreClock clock) {
-        this.fetcher = fetcher;
-        this.cache = cache;
-        this.topics = topics;
-        this.clock = clock;
-    }
 
     /**
      * Appends as many letters as it can, and returns the dead offsets that need none any more. Logs a failure.

@@ -29,16 +29,11 @@ import org.slf4j.LoggerFactory;
  * which. If the read shows that a lease is not exactly what the worker gets, a second update corrects it. The worker's
  * lock ends at the last record that it was sent, so nothing is lost if that update fails.
  */
-final class PartitionReceiver {
+record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache cache, DeadLetterWriter deadLetters) {
     /** How often a request acquires offsets that turn out to have no record. */
     private static final int MAX_ROUNDS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReceiver.class);
-
-    private final ShareStore shares;
-    private final PartitionFetcher fetcher;
-    private final BatchCache cache;
-    private final DeadLetterWriter deadLetters;
 
     /**
      * What a request has achieved.
@@ -66,13 +61,6 @@ final class PartitionReceiver {
     }
 
     private record Planned(List<Result> results, List<LeaseToken> acquired) {}
-
-    PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache cache, DeadLetterWriter deadLetters) {
-        this.shares = shares;
-        this.fetcher = fetcher;
-        this.cache = cache;
-        this.deadLetters = deadLetters;
-    }
 
     /** @param page how much to receive; empty to only acknowledge */
     Outcome exchange(

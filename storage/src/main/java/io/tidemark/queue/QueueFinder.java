@@ -28,31 +28,17 @@ import org.slf4j.event.Level;
  * Finds queues and their partitions, and creates the share items that are missing. So any request completes a creation
  * that has stopped. Thread-safe.
  */
-final class QueueFinder {
+record QueueFinder(
+        TopicAndPartitionFinder topics,
+        GroupStore groups,
+        ShareStore shares,
+        ListOffsetsService listOffsets,
+        Executor executor) {
     /** How many share items a request writes at the same time. */
     static final int WRITES_AT_ONCE = 25;
 
     private static final int MAX_ATTEMPTS = 3;
     private static final Logger LOG = LoggerFactory.getLogger(QueueFinder.class);
-
-    private final TopicAndPartitionFinder topics;
-    private final GroupStore groups;
-    private final ShareStore shares;
-    private final ListOffsetsService listOffsets;
-    private final Executor executor;
-
-    QueueFinder(
-            TopicAndPartitionFinder topics,
-            GroupStore groups,
-            ShareStore shares,
-            ListOffsetsService listOffsets,
-            Executor executor) {
-        this.topics = topics;
-        this.groups = groups;
-        this.shares = shares;
-        this.listOffsets = listOffsets;
-        this.executor = executor;
-    }
 
     /**
      * Runs a request on a ready queue, which may come from the caches. If that turns out to be stale, runs the request

@@ -24,16 +24,11 @@ import java.util.random.RandomGenerator;
  * {@link QueueBoard}: one that finds it too old takes the turn, and the others read only the board. A wrong board delays
  * records until the next scan, and does no other harm.
  */
-final class WorkFinder {
+record WorkFinder(ItemStore items, ShareStore shares, StoreClock clock, RandomGenerator random) {
     private static final int MAX_FROM_BOARD = 3;
 
     /** All idle workers come back for a lease that becomes due. So many such leases must not make them spin. */
     private static final long MIN_SHORTENED_PAUSE_MS = 200;
-
-    private final ItemStore items;
-    private final ShareStore shares;
-    private final StoreClock clock;
-    private final RandomGenerator random;
 
     /**
      * Where to look.
@@ -42,13 +37,6 @@ final class WorkFinder {
      * @param pause how long to wait if they have nothing; empty if the queue has no board
      */
     record Hint(List<Integer> partitions, Optional<Duration> pause) {}
-
-    WorkFinder(ItemStore items, ShareStore shares, StoreClock clock, RandomGenerator random) {
-        this.items = items;
-        this.shares = shares;
-        this.clock = clock;
-        this.random = random;
-    }
 
     Hint find(OpenQueue queue) {
         if (queue.topic().partitionCount() <= QueueService.MAX_PARTITIONS_WITHOUT_BOARD) {
