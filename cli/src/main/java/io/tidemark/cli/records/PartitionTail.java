@@ -84,6 +84,11 @@ final class PartitionTail {
         next = offset;
     }
 
+    /** Lets {@link #next} go on at this offset, unless it has come further. */
+    void passUpTo(long offset) {
+        next = Math.max(next, offset);
+    }
+
     int number() {
         return partition;
     }
@@ -102,10 +107,10 @@ final class PartitionTail {
         return next >= end;
     }
 
-    /** Returns the last records. Markers and aborted or compacted records use offsets too, so it may look further back. */
+    /** Returns the last records before {@link #next}. Markers and aborted or compacted records use offsets too, so it may look further back. */
     List<ReadRecord> last(int count) {
         Deque<ReadRecord> found = new ArrayDeque<>();
-        long to = end;
+        long to = next;
         for (long width = count; found.size() < count && to > start; width *= 4) {
             long from = Math.max(start, dropped.before(to, width));
             lastBetween(from, to, count - found.size()).descendingIterator().forEachRemaining(found::addFirst);

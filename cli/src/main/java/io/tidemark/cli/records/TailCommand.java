@@ -1,10 +1,8 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.ZoneOption;
-import io.tidemark.client.page.ReadRecord;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,11 +56,10 @@ public final class TailCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
         }
-        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), source, filter);
+        ApiClient api = connection.connect();
+        List<PartitionTail> partitions = PartitionTail.of(api, source, filter);
         RecordPrinter printer = output.printer(spec, times);
-        printer.print(partitions.parallelStream()
-                .map(partition -> partition.last(count))
-                .reduce(List.of(), this::newest));
+        printer.print(new LastRecords(api, source, filter, count).of(partitions));
         printer.warnOfUnseenFields(spec.commandLine().getErr());
         if (follow) {
             new PartitionMixer(partitions, records -> {
@@ -75,18 +72,5 @@ public final class TailCommand implements Runnable {
             heldBack.add(partitions);
             heldBack.print(spec.commandLine().getErr());
         }
-    }
-
-    /** Mixes two lists by time, from their ends. Each keeps its order. */
-    private List<ReadRecord> newest(List<ReadRecord> first, List<ReadRecord> second) {
-        Deque<ReadRecord> mixed = new ArrayDeque<>();
-        int i = first.size() - 1;
-        int j = second.size() - 1;
-        while (mixed.size() < count && (i >= 0 || j >= 0)) {
-            boolean isFirstNewer = j < 0
-                    || (i >= 0 && first.get(i).timestampMs() > second.get(j).timestampMs());
-            mixed.addFirst(isFirstNewer ? first.get(i--) : second.get(j--));
-        }
-        return List.copyOf(mixed);
     }
 }

@@ -164,12 +164,12 @@ record Cursor(
             throw new TidemarkException(
                     "The topic was deleted and created again. Leave out the cursor to start again.");
         }
-        return isCaughtUp ? new Cursor(topic, query, token, endsOf(page), false, id) : this;
+        return isCaughtUp ? new Cursor(topic, query, token, page.endOffsets(), false, id) : this;
     }
 
     /** The server checks only the token. A cursor from inside a page is further, and would skip new records. */
     Cursor checkedAgainst(Page page) {
-        Map<Integer, Long> ends = endsOf(page);
+        Map<Integer, Long> ends = page.endOffsets();
         seen.forEach((partition, offset) -> {
             if (!ends.isEmpty() && offset >= ends.getOrDefault(partition, 0L)) {
                 throw new TidemarkException("The cursor is above the end of partition " + partition
@@ -178,14 +178,6 @@ record Cursor(
             }
         });
         return this;
-    }
-
-    private static Map<Integer, Long> endsOf(Page page) {
-        Map<Integer, Long> ends = new HashMap<>();
-        for (JsonNode end : page.fields().path("end_offsets")) {
-            ends.put(end.path("partition_id").asInt(), end.path("offset").asLong());
-        }
-        return ends;
     }
 
     Cursor after(Page page) {

@@ -69,6 +69,15 @@ public record Page(
         return Optional.ofNullable(fields.path("next_page_token").textValue());
     }
 
+    /** Returns the end of each partition, if this page has fixed the ends. */
+    public Map<Integer, Long> endOffsets() {
+        return fields.path("end_offsets")
+                .valueStream()
+                .collect(Collectors.toMap(
+                        end -> end.path("partition_id").asInt(),
+                        end -> end.path("offset").asLong()));
+    }
+
     public Map<Integer, Long> heldBack() {
         return fields.path("held_back")
                 .valueStream()

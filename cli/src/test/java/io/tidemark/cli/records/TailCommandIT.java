@@ -1,0 +1,150 @@
+package io.tidemark.cli.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Exhaustive;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.client.NewRecord;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.Topic;
+import io.tidemark.store.SeededTestRunner;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+final class TailCommandIT {
+    private static final Instant START = Instant.parse("2026-05-20T00:00:00Z");
+
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    @AutoClose
+    private static final Tidemark CLIENT =
+            Tidemark.builder().url(SERVER.url().toString()).connect();
+
+    @AutoClose
+    private final UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD);
+
+    private record Written(int partition, int second, String value) {}
+
+    TailCommandIT() throws IOException {}
+
+    @ParameterizedTest
+    @CsvSource({"1, 3", "30, 4", "3000, 6"})
+    void manyPartitionsNeedFewRequests(int recordsOfASecond, int requests) {
+        List<Written> log = IntStream.range(0, 6_000)
+                .mapToObj(i -> new Written(i * 7 % 60, i / recordsOfASecond, "v" + i))
+                .toList();
+
+        assertThat(tail(write(60, log), "-n10")).isEqualTo(expected(log, 10));
+        assertThat(proxy.requests()).isEqualTo(requests);
+    }
+
+    @Test
+    @Exhaustive
+    void tooManyRecordsOfOneTimeComeFromTheLaterPartitions() {
+        List<Written> log = Stream.of(
+                        IntStream.range(0, 12_000).mapToObj(i -> new Written(i % 50, 1, "v" + i)),
+                        Stream.of(new Written(3, 2, "newest"), new Written(58, 1, "a"), new Written(57, 0, "b")))
+                .flatMap(part -> part)
+                .toList();
+
+        assertThat(tail(write(60, log), "-n10")).isEqualTo(expected(log, 10));
+        assertThat(proxy.requests()).isLessThan(15);
+    }
+
+    @Test
+    @Exhaustive
+    void randomTopicsWithTiesAndDisorderGiveTheirLastRecords() throws InterruptedException {
+        proxy.rewrite(request -> request.replaceAll("\"limit\":\\d{2,}", "\"limit\":17"));
+        SeededTestRunner.forEach(30, 300, seed -> {
+            Random random = new Random(seed);
+            int partitions = random.nextInt(2, 12);
+            int step = random.nextInt(1, 30);
+            int disorder = 1 << random.nextInt(8);
+            List<Written> log = IntStream.range(0, random.nextInt(300))
+                    .mapToObj(
+                            i -> new Written(random.nextInt(partitions), i / step + random.nextInt(disorder), "v" + i))
+                    .toList();
+            String topic = write(partitions, log);
+            int count = random.nextInt(1 << random.nextInt(9));
+
+            assertThat(tail(topic, "-n" + count)).isEqualTo(expected(log, count));
+            assertThat(tail(topic, "-n" + count, "--grep=7"))
+                    .isEqualTo(expected(
+                            log.stream()
+                                    .filter(each -> each.value().contains("7"))
+                                    .toList(),
+                            count));
+        });
+    }
+
+    @Test
+    void recordThatArrivesAfterTheListOfPartitionsComesOnce() {
+        SourceOptions source = new SourceOptions();
+        source.topic = write(2, List.of(new Written(0, 0, "old")));
+        ApiClient api = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + SERVER.url())
+                .connect();
+        List<PartitionTail> partitions = PartitionTail.of(api, source, new TextFilter());
+        CLIENT.topic(source.topic).write(NewRecord.of("new").partition(1));
+
+        assertThat(new LastRecords(api, source, new TextFilter(), 10).of(partitions))
+                .map(record -> record.value().shown())
+                .containsExactly("old", "new");
+        assertThat(partitions).allMatch(each -> each.next(Duration.ZERO).isEmpty());
+    }
+
+    /** A record counts as old as the oldest one behind it in its partition. */
+    private static List<String> expected(List<Written> log, int count) {
+        List<Written> backwards = new ArrayList<>(log);
+        Collections.reverse(backwards);
+        Map<Integer, Integer> oldest = new HashMap<>();
+        backwards.replaceAll(each ->
+                new Written(each.partition(), oldest.merge(each.partition(), each.second(), Math::min), each.value()));
+        Collections.reverse(backwards);
+        return backwards.stream()
+                .sorted(Comparator.comparingInt(Written::second).thenComparingInt(Written::partition))
+                .skip(Math.max(0, log.size() - count))
+                .map(Written::value)
+                .toList();
+    }
+
+    private static String write(int partitions, List<Written> log) {
+        String name = UUID.randomUUID().toString();
+        Topic topic = CLIENT.topic(name);
+        topic.create(partitions, "forever");
+        topic.writeAll(log.stream()
+                .map(each ->
+                        NewRecord.of(each.value()).partition(each.partition()).time(START.plusSeconds(each.second()))));
+        return name;
+    }
+
+    private List<String> tail(String... words) {
+        CommandResult result = CommandResult.of(
+                "tail",
+                Stream.concat(Stream.of(words), Stream.of("--format=value", "--url=" + proxy.url()))
+                        .toArray(String[]::new));
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out().lines().toList();
+    }
+}
