@@ -182,7 +182,7 @@ final class ShuffledSplits {
             Optional.of(send(query.toString()))
                     .filter(any -> random.nextInt(20) > 0)
                     .ifPresentOrElse(
-                            answer -> scheduler.answered(call, answer),
+                            answer -> scheduler.answered(call, answer, nowMs),
                             () -> scheduler.failed(call, new IllegalStateException("lost"), Trouble.TEMPORARY, nowMs));
         } catch (Refusal e) {
             // Without the sentence, only the name can tell of damage.

@@ -102,7 +102,7 @@ final class ParallelRead {
     private void send(Call call) {
         try {
             Page answer = route.apply(call.request);
-            report(() -> scheduler.answered(call, answer));
+            report(() -> scheduler.answered(call, answer, nowMs()));
         } catch (RuntimeException e) {
             report(() -> scheduler.failed(call, e, troubleOf.apply(e), nowMs()));
         } catch (Error e) {

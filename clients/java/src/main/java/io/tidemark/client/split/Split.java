@@ -122,7 +122,7 @@ final class Split {
         return memoryBytes;
     }
 
-    /** Is present in the state READ. */
+    /** Is present in the state READ, until the merge has left the split. */
     Optional<Page> page() {
         return page;
     }
@@ -196,6 +196,11 @@ final class Split {
         page = Optional.of(answer);
         bytes = readBytes;
         memoryBytes = answer.sizeBytes();
+    }
+
+    /** A split has often become old while it waited. Its page would then survive each collection of young objects. */
+    void dropPage() {
+        page = Optional.empty();
     }
 
     /** Leaves all its offsets to the splits that follow. */

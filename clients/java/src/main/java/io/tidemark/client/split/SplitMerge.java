@@ -245,6 +245,7 @@ final class SplitMerge {
         }
         lane.isOpen = false;
         lane.taken = 0;
+        split.dropPage();
         split.next().ifPresentOrElse(next -> lane.first = next, lanes::remove);
     }
 

@@ -83,8 +83,10 @@ public final class SplitScheduler {
         private final Optional<Split> split;
 
         private final int halvings;
+        private final long startMs;
 
-        private Call(Request request, Optional<Split> split, int halvings) {
+        private Call(Request request, Optional<Split> split, int halvings, long startMs) {
+            this.startMs = startMs;
             this.request = request;
             this.split = split;
             this.halvings = halvings;
@@ -215,7 +217,7 @@ public final class SplitScheduler {
                 .map(Candidate::split)
                 .filter(split -> !isOutage
                         && (read.kind() == SplitRead.Kind.HISTOGRAM || now.startedBytes + split.bytes() <= rampBytes))
-                .flatMap(split -> start(split, read.memoryBytes() - now.memoryBytes, nowMs));
+                .flatMap(split -> start(split, sizes.aheadBytes() - now.memoryBytes, nowMs));
     }
 
     private int partitions() {
@@ -244,7 +246,8 @@ public final class SplitScheduler {
                         Math.min(MAX_PLANNED_SPLITS, limit),
                         bytes << Math.min(20, now.waiting / MANY_WAITING)),
                 Optional.empty(),
-                pace.start(nowMs));
+                pace.start(nowMs),
+                nowMs);
     }
 
     private Optional<Call> start(Split split, long freeBytes, long nowMs) {
@@ -268,16 +271,17 @@ public final class SplitScheduler {
             split.startPage(reserved);
             request = new Request(/* isPlan= */ false, token, /* follows= */ false, limit, pageBytes);
         }
-        return Optional.of(new Call(request, Optional.of(split), pace.start(nowMs)));
+        return Optional.of(new Call(request, Optional.of(split), pace.start(nowMs), nowMs));
     }
 
-    public void answered(Call call, Page answer) {
+    public void answered(Call call, Page answer, long nowMs) {
         pace.answered();
         if (call.split.isEmpty()) {
             addPlan(answer.fields());
         } else if (call.request.isPlan()) {
             replace(call.split.get(), answer, call.request.bytes());
         } else {
+            sizes.noteTime(answer, nowMs - call.startMs);
             addPage(call.split.get(), answer, call.request.bytes());
         }
     }

@@ -29,7 +29,11 @@ final class SplitSizes {
     /** How much a page counts, compared with the next one. */
     private static final double DECAY = 0.9;
 
+    /** No caller takes more bytes in a millisecond. */
+    private static final long CALLER_BYTES_PER_MS = 1 << 20;
+
     private final SplitRead read;
+    private long quickestMs = Integer.MAX_VALUE;
     private double answerBytes;
     private double storedBytes;
 
@@ -41,6 +45,21 @@ final class SplitSizes {
     void note(Page page, long stored) {
         answerBytes = DECAY * answerBytes + (page.records().isEmpty() ? 0 : page.sizeBytes());
         storedBytes = DECAY * storedBytes + stored;
+    }
+
+    /** A small page says little about the time of a full one. */
+    void noteTime(Page page, long tookMs) {
+        quickestMs = page.sizeBytes() < CALLER_BYTES_PER_MS ? quickestMs : Math.min(quickestMs, tookMs);
+    }
+
+    /**
+     * Returns how much may be on its way or wait. An export by partition needs only what its caller can take during one request.
+     * More would just give work to the garbage collector, which copies each page that waits long.
+     */
+    long aheadBytes() {
+        return read.isSearch() || read.mixesPartitions()
+                ? read.memoryBytes()
+                : Math.min(read.memoryBytes(), Math.max(3 * MAX_PAGE_BYTES, quickestMs * CALLER_BYTES_PER_MS));
     }
 
     /** Returns how many bytes of records a stored byte gives. */

@@ -138,7 +138,7 @@ final class ModelledRead {
             scheduler.failed(ended.call(), new IllegalStateException("failed"), Trouble.TEMPORARY, nowMs);
             return;
         }
-        scheduler.answered(ended.call(), ended.answer().get());
+        scheduler.answered(ended.call(), ended.answer().get(), nowMs);
         mostHeldBytes = Math.max(mostHeldBytes, scheduler.memoryBytes());
     }
 }

@@ -46,6 +46,21 @@ class SplitSchedulerTest {
         assertThat(read.progress.readBytes()).isEqualTo(topic.bytes()).isEqualTo(read.progress.totalBytes());
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 6, 18", "74, 100, 135"})
+    void exportByPartitionReadsFarAheadOnlyOfSlowRequests(int msPerMegabyte, int fewestMegabytes, int mostMegabytes) {
+        ModelledRead read = new ModelledRead(new ModelledTopic(6, any -> GB / 6, 32, /* mixes= */ false));
+        read.overheadMs = 2;
+        read.restoreMs = 0;
+        read.msPerMegabyte = msPerMegabyte;
+        read.printMs = 1;
+
+        read.export();
+
+        assertThat(read.topic.readBytes).isEqualTo(read.topic.bytes());
+        assertThat(read.mostHeldBytes).isBetween(fewestMegabytes * 1_000_000L, mostMegabytes * 1_000_000L);
+    }
+
     @Test
     void compressedTerabyteIsSearchedWithTheWholeWidthInAMinute() {
         ModelledRead read = SplitTimesReport.compressedTerabyte(250, 10).search();
