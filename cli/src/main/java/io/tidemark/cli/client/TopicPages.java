@@ -8,14 +8,33 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Fetches pages of the time ranges of a topic.
- *
- * @param isRaw whether only stored bytes are needed. Pages then come in their binary form, which is much faster.
- */
-public record TopicPages(ApiClient api, String topic, boolean isRaw) {
+/** Fetches pages of the time ranges of a topic. Thread-safe. */
+public final class TopicPages {
     /** With these formats, keys and values arrive byte for byte. */
     public static final Map<String, String> FORMATS = Map.of("key_format", "string", "value_format", "string");
+
+    private final ApiClient api;
+    private final String topic;
+    private volatile Form form;
+
+    /** How pages come. The binary form is much faster, but has no decoded records. */
+    public enum Form {
+        /** Binary, for a caller that needs only the stored bytes. */
+        RAW,
+        /** Binary, until a record may have a schema. */
+        TEXT,
+        JSON
+    }
+
+    public TopicPages(ApiClient api, String topic, Form form) {
+        this.api = api;
+        this.topic = topic;
+        this.form = form;
+    }
+
+    public String topic() {
+        return topic;
+    }
 
     public static Page parse(byte[] json) {
         return Page.parse(json).orElseThrow(() -> new CommandFailure("The answer is not a list of records."));
@@ -38,10 +57,14 @@ public record TopicPages(ApiClient api, String topic, boolean isRaw) {
     private Page fetch(ApiClient client, JsonNode query, Map<String, String> headers) {
         String path = ApiCall.topicPath(topic) + "/records:read";
         Optional<Page> binary = Optional.empty();
-        if (isRaw && !query.has("split_bytes")) {
+        if (form != Form.JSON && !query.has("split_bytes")) {
             Map<String, String> all = new HashMap<>(headers);
             all.put("Accept", "application/octet-stream, application/json;q=0.5");
-            binary = BinaryPage.parseRaw(client.read(path, all, query));
+            byte[] answer = client.read(path, all, query);
+            binary = form == Form.RAW ? BinaryPage.parseRaw(answer) : BinaryPage.parse(answer);
+            if (binary.isEmpty() && form == Form.TEXT) {
+                form = Form.JSON;
+            }
         }
         return binary.orElseGet(() -> parse(client.read(path, headers, query)));
     }

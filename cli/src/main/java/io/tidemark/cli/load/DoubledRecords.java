@@ -175,7 +175,7 @@ final class DoubledRecords {
         }
         TopicPages.FORMATS.forEach(query::put);
         while (true) {
-            Page page = new TopicPages(api, topic.name(), /* isRaw= */ true).fetch(query);
+            Page page = new TopicPages(api, topic.name(), TopicPages.Form.RAW).fetch(query);
             Optional<Long> result = page.records().stream()
                     .filter(record -> !record.others().has("aborted"))
                     .flatMap(record -> match.apply(record).stream())

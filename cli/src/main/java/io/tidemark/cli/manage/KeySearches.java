@@ -50,7 +50,7 @@ final class KeySearches {
     }
 
     KeySearches(ApiClient api, String topic, PrintWriter err) {
-        this.pages = new TopicPages(api, topic, /* isRaw= */ false);
+        this.pages = new TopicPages(api, topic, TopicPages.Form.JSON);
         this.line = new Progress(err);
         this.bytes = new SplitProgress(line, err);
     }

@@ -50,7 +50,7 @@ record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int c
         boolean hasPassed = false;
         while (!hasPassed && read.size() < count + MAX_TIES) {
             query.put("limit", read.size() < count ? count - read.size() + 10 : Math.min(MAX_TIES, 8 * read.size()));
-            Page page = new TopicPages(api, source.topic, /* isRaw= */ false).fetch(query);
+            Page page = new TopicPages(api, source.topic, TopicPages.Form.JSON).fetch(query);
             Map<Integer, Long> ends = page.endOffsets();
             partitions.forEach(partition -> partition.passUpTo(ends.getOrDefault(partition.number(), 0L)));
             for (ReadRecord record : page.records()) {

@@ -92,6 +92,6 @@ final class NewestRecords {
     }
 
     private Page read(JsonNode body) {
-        return new TopicPages(api, source.topic, /* isRaw= */ false).fetch(body);
+        return new TopicPages(api, source.topic, TopicPages.Form.JSON).fetch(body);
     }
 }

@@ -35,12 +35,15 @@ final class RangePages implements AutoCloseable {
      * What to read.
      *
      * @param query the parameters of the API, without those of the filter and the conditions
-     * @param isRaw whether only the bytes of keys and values are needed
      */
     record Selection(
-            SourceOptions source, ObjectNode query, TextFilter filter, ConditionOptions conditions, boolean isRaw) {
+            SourceOptions source,
+            ObjectNode query,
+            TextFilter filter,
+            ConditionOptions conditions,
+            TopicPages.Form form) {
         Selection with(ObjectNode otherQuery) {
-            return new Selection(source, otherQuery, filter, conditions, isRaw);
+            return new Selection(source, otherQuery, filter, conditions, form);
         }
     }
 
@@ -52,7 +55,7 @@ final class RangePages implements AutoCloseable {
             long wanted,
             Map<Integer, Long> seen,
             int maxParallel) {
-        this.pages = new TopicPages(api, selection.source().topic, selection.isRaw());
+        this.pages = new TopicPages(api, selection.source().topic, selection.form());
         this.splits = pages.splits(maxParallel);
         this.query = selection.query().deepCopy();
         this.seen = seen;

@@ -329,8 +329,13 @@ public final class ReadCommand implements Runnable {
         if (follow || place.isPresent()) {
             query.put("follow", true);
         }
-        RangePages.Selection selection =
-                new RangePages.Selection(range.source, query, filter, conditions, printer.printsRawValues());
+        RangePages.Selection selection = new RangePages.Selection(
+                range.source,
+                query,
+                filter,
+                conditions,
+                printer.pageForm(
+                        filter.grep.isPresent() || !conditions.parameters().isEmpty()));
         RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, place, parallel.requests);
         boolean isFirstFromATime = query.has("from") && !query.has("follow") && order.equalsIgnoreCase("time");
         long count = limit < Long.MAX_VALUE && (isBackward() || isFirstFromATime)

@@ -11,76 +11,107 @@ import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Finds a field of a record by a path of {@code --where}. Numbers keep their spelling. The page does the same, in fields.js. */
+/** Finds the fields of a record by paths of {@code --where}. Numbers keep their spelling. The page does the same, in fields.js. */
 final class RecordFields {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();
 
-    private RecordFields() {}
+    private final List<String> paths;
+    private final Set<String> wanted;
 
-    /** Returns the JSON of a field, on one line. Several values, as in an array of objects, become an array. */
-    static Optional<String> find(ReadRecord record, String name) {
-        String path = Condition.fullPath(name);
-        List<String> found = new ArrayList<>();
-        if (path.startsWith("headers.")) {
-            for (JsonNode header : record.headers()) {
-                if (path.equals("headers." + header.path("name").asText())) {
-                    boolean isBinary = !header.has("text") && header.hasNonNull("value");
-                    found.add(String.valueOf(
-                            isBinary
-                                    ? TextNode.valueOf(
-                                            "base64:" + header.path("value").asText())
-                                    : header.get("text")));
+    /** For the path of an object, the paths of its fields that are wanted or lead to one. A name can have dots. */
+    private final Map<String, Map<String, String>> parents = new HashMap<>();
+
+    RecordFields(List<String> names) {
+        paths = names.stream().map(Condition::fullPath).toList();
+        wanted = new HashSet<>(paths);
+        for (String path : paths) {
+            for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+                Map<String, String> inner = parents.computeIfAbsent(path.substring(0, dot), any -> new HashMap<>());
+                for (int end = dot + 1; end <= path.length(); end++) {
+                    if (end == path.length() || path.charAt(end) == '.') {
+                        inner.put(path.substring(dot + 1, end), path.substring(0, end));
+                    }
                 }
-            }
-        } else {
-            Payload part = path.startsWith("key") ? record.key() : record.value();
-            if (!path.contains(".")) {
-                return part.isNull()
-                        ? Optional.empty()
-                        : Optional.of(TextNode.valueOf(part.shown()).toString());
-            }
-            String text = part.shown();
-            try (JsonParser json = JSON.createParser(text)) {
-                json.nextToken();
-                collect(json, text, path.substring(path.indexOf('.')), found);
-                if (json.nextToken() != null) {
-                    return Optional.empty();
-                }
-            } catch (IOException notJson) {
-                return Optional.empty();
             }
         }
-        return found.size() > 1
-                ? Optional.of("[" + String.join(",", found) + "]")
-                : found.stream().findFirst();
     }
 
-    /** Reads the value at which the parser stands. The rest of the path is empty, or begins with a dot. */
-    private static void collect(JsonParser json, String text, String rest, List<String> found) throws IOException {
-        if (rest.isEmpty()) {
-            int start = (int) json.currentTokenLocation().getCharOffset();
-            json.skipChildren().finishToken();
-            found.add(text.substring(start, (int) json.currentLocation().getCharOffset())
-                    .replaceAll("[\\r\\n\\t]\\s*", ""));
-        } else if (json.isExpectedStartArrayToken()) {
+    /** Returns the JSON of each field, on one line. Several values, as in an array of objects, become an array. */
+    List<Optional<String>> find(ReadRecord record) {
+        Map<String, List<String>> found = new HashMap<>();
+        collect("key", record.key(), found);
+        collect("value", record.value(), found);
+        for (JsonNode header : parents.containsKey("headers") ? record.headers() : List.<JsonNode>of()) {
+            boolean isBinary = !header.has("text") && header.hasNonNull("value");
+            JsonNode shown =
+                    isBinary ? TextNode.valueOf("base64:" + header.path("value").asText()) : header.get("text");
+            add(found, "headers." + header.path("name").asText(), String.valueOf(shown));
+        }
+        List<Optional<String>> fields = new ArrayList<>(paths.size());
+        for (String path : paths) {
+            fields.add(Optional.ofNullable(found.get(path))
+                    .map(all -> all.size() == 1 ? all.get(0) : "[" + String.join(",", all) + "]"));
+        }
+        return fields;
+    }
+
+    private void collect(String name, Payload part, Map<String, List<String>> found) {
+        if (parents.containsKey(name) && !collectInside(name, part.shown(), found)) {
+            found.keySet().removeIf(path -> path.startsWith(name));
+        }
+        if (wanted.contains(name) && !part.isNull()) {
+            add(found, name, TextNode.valueOf(part.shown()).toString());
+        }
+    }
+
+    /** Returns whether the text is JSON. */
+    private boolean collectInside(String name, String text, Map<String, List<String>> found) {
+        try (JsonParser json = JSON.createParser(text)) {
+            json.nextToken();
+            collectInside(name, json, text, found);
+            return json.nextToken() == null;
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    /** Reads the value at which the parser stands, and which has this path. */
+    private void collectInside(String path, JsonParser json, String text, Map<String, List<String>> found)
+            throws IOException {
+        if (json.isExpectedStartArrayToken()) {
             while (json.nextToken() != JsonToken.END_ARRAY) {
-                collect(json, text, rest, found);
+                collectInside(path, json, text, found);
             }
         } else if (json.isExpectedStartObjectToken()) {
+            Map<String, String> steps = parents.getOrDefault(path, Map.of());
             while (json.nextToken() != JsonToken.END_OBJECT) {
-                String step = "." + json.currentName();
-                json.nextToken();
-                if (rest.equals(step) || rest.startsWith(step + ".")) {
-                    collect(json, text, rest.substring(step.length()), found);
-                } else {
-                    json.skipChildren();
+                String inner = steps.getOrDefault(json.currentName(), "");
+                boolean isContainer = json.nextToken().isStructStart();
+                int start = (int) json.currentTokenLocation().getCharOffset();
+                if (parents.containsKey(inner)) {
+                    collectInside(inner, json, text, found);
+                }
+                json.skipChildren();
+                if (wanted.contains(inner)) {
+                    json.finishToken();
+                    String value =
+                            text.substring(start, (int) json.currentLocation().getCharOffset());
+                    add(found, inner, isContainer ? value.replaceAll("[\\r\\n\\t]\\s*", "") : value);
                 }
             }
         }
+    }
+
+    private static void add(Map<String, List<String>> found, String path, String json) {
+        found.computeIfAbsent(path, any -> new ArrayList<>(1)).add(json);
     }
 }

@@ -9,6 +9,7 @@ import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
@@ -16,10 +17,14 @@ import io.tidemark.record.Bytes;
 import io.tidemark.topic.NearestName;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -58,6 +63,7 @@ final class RecordPrinter {
     /** The fields that are printed in place of key and value. */
     private final List<String> fields;
 
+    private final RecordFields finder;
     private final Set<String> unseenFields;
     private final int[] widths;
     private Optional<ReadRecord> example = Optional.empty();
@@ -107,16 +113,24 @@ final class RecordPrinter {
         this.out = out;
         this.format = format;
         this.fields = fields;
+        this.finder = new RecordFields(fields);
         this.unseenFields = new LinkedHashSet<>(fields);
         this.widths = new int[fields.isEmpty() ? 2 : fields.size()];
         this.isTerminal = isTerminal;
-        this.localTime = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSxxx", Locale.ROOT)
+        this.localTime = new DateTimeFormatterBuilder()
+                .appendPattern("uuuu-MM-dd HH:mm:ss.")
+                .appendValue(ChronoField.MILLI_OF_SECOND, 3) // "SSS" would compute with BigDecimal
+                .appendPattern("xxx")
+                .toFormatter(Locale.ROOT)
                 .withZone(zone);
     }
 
-    /** Returns whether it prints nothing but the bytes of values. */
-    boolean printsRawValues() {
-        return format == Format.VALUE && !isTerminal;
+    /** A page whose records have a schema must be read again as JSON, which a search would pay for with a second scan. */
+    TopicPages.Form pageForm(boolean isSearch) {
+        if (format == Format.VALUE && !isTerminal) {
+            return TopicPages.Form.RAW;
+        }
+        return format == Format.CSV && !isSearch ? TopicPages.Form.TEXT : TopicPages.Form.JSON;
     }
 
     /** Leaves out the first line of a CSV, because an earlier run has printed it. */
@@ -139,7 +153,7 @@ final class RecordPrinter {
                             Long.toString(record.offset()),
                             tableCells(record));
                 case JSONL, JSON -> line(json(record));
-                case CSV -> csvRow(Stream.of(time(record), record.partition(), record.offset()), cells(record));
+                case CSV -> csvRow(List.of(time(record), record.partition(), record.offset()), cells(record));
                 case VALUE -> value(record.value());
             }
         }
@@ -160,7 +174,7 @@ final class RecordPrinter {
 
     private void printHeader(List<ReadRecord> first) {
         if (format == Format.CSV) {
-            csvRow(Stream.of("time", "partition", "offset"), fields.isEmpty() ? List.of("key", "value") : fields);
+            csvRow(List.of("time", "partition", "offset"), fields.isEmpty() ? List.of("key", "value") : fields);
         } else if (format == Format.TABLE) {
             List<String> names = fields.isEmpty() ? List.of("KEY", "VALUE") : fields;
             Arrays.setAll(widths, i -> names.get(i).length());
@@ -179,15 +193,20 @@ final class RecordPrinter {
     private List<String> cells(ReadRecord record) {
         return fields.isEmpty()
                 ? List.of(record.key().shown(), record.value().shown())
-                : fields.stream()
-                        .map(name -> Condition.textOf(field(record, name).orElse("")))
-                        .toList();
+                : fieldsOf(record).stream().map(json -> textOf(json.orElse(""))).toList();
     }
 
-    private Optional<String> field(ReadRecord record, String name) {
-        Optional<String> json = RecordFields.find(record, name);
-        json.ifPresent(any -> unseenFields.remove(name));
-        return json;
+    /** Spares a string without escapes the parser. */
+    private static String textOf(String json) {
+        return json.startsWith("\"") && json.indexOf('\\') < 0
+                ? json.substring(1, json.length() - 1)
+                : Condition.textOf(json);
+    }
+
+    private List<Optional<String>> fieldsOf(ReadRecord record) {
+        List<Optional<String>> found = finder.find(record);
+        unseenFields.removeIf(name -> found.get(fields.indexOf(name)).isPresent());
+        return found;
     }
 
     private List<String> tableCells(ReadRecord record) {
@@ -221,9 +240,19 @@ final class RecordPrinter {
                         .collect(Collectors.joining("  ")));
     }
 
-    private void csvRow(Stream<Object> place, List<String> cells) {
-        line(CSVFormat.RFC4180.format(
-                Stream.concat(place, cells.stream().map(RecordPrinter::cell)).toArray()));
+    private void csvRow(List<Object> place, List<String> cells) {
+        StringBuilder row = new StringBuilder(200);
+        try {
+            for (Object part : place) {
+                CSVFormat.RFC4180.print(part, row, /* newRecord= */ row.isEmpty());
+            }
+            for (String text : cells) {
+                CSVFormat.RFC4180.print(cell(text), row, /* newRecord= */ false);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        line(row.toString());
     }
 
     private void line(String text) {
@@ -234,12 +263,17 @@ final class RecordPrinter {
         if (isTerminal) {
             Arrays.stream(value.shown().split("\r?\n", -1)).forEach(this::line);
         } else {
-            out.line(Bytes.wrap(value.bytes()));
+            ByteBuffer part = value.binary();
+            out.line(
+                    part == null
+                            ? Bytes.wrap(value.bytes())
+                            : Bytes.wrap(part.array()).slice(part.position(), part.remaining()));
         }
     }
 
     static String cell(String text) {
-        return FORMULA.matcher(text).lookingAt() ? "'" + text : text;
+        boolean isPlain = text.isEmpty() || Character.isLetterOrDigit(text.charAt(0));
+        return !isPlain && FORMULA.matcher(text).lookingAt() ? "'" + text : text;
     }
 
     /** Writes the record as the API does, but always on one line, and so that {@code load} gets the same bytes back. */
@@ -254,8 +288,11 @@ final class RecordPrinter {
         if (fields.isEmpty()) {
             appendParts(json, record);
         } else {
-            json.append(fields.stream()
-                    .flatMap(name -> field(record, name).map(value -> TextNode.valueOf(name) + ":" + value).stream())
+            List<Optional<String>> values = fieldsOf(record);
+            json.append(IntStream.range(0, fields.size())
+                    .filter(i -> values.get(i).isPresent())
+                    .mapToObj(i -> TextNode.valueOf(fields.get(i)) + ":"
+                            + values.get(i).orElseThrow())
                     .collect(Collectors.joining(",", ",\"fields\":{", "}")));
         }
         record.flags().forEach(flag -> json.append(",\"").append(flag).append("\":true"));

@@ -147,6 +147,22 @@ final class DecodedRecordsIT {
     }
 
     @Test
+    void csvHasTheSameCellsFromBinaryPagesAsFromJson() {
+        String plain = topic + "-plain";
+        api.createTopic(plain, Optional.of(1), Map.of());
+        for (String base64 : List.of("/w==", "77+9", "8J+YgA==", "")) {
+            ObjectNode record = JSON.createObjectNode();
+            record.putObject("value").put("type", "BINARY").put("data", base64);
+            record.putArray("headers").addObject().put("name", "h").put("value", base64);
+            record.withArray("headers").addObject().put("name", "none").putNull("value");
+            api.json(ApiCall.json("POST", ApiCall.topicPath(plain) + "/records", record));
+        }
+        String[] words = {plain, "--format=csv", "--fields=key,value,headers.h,headers.none"};
+
+        assertThat(run("read", words)).contains(",base64:/w==,base64:/w==,null").isEqualTo(run("tail", words));
+    }
+
+    @Test
     void decodedNumberIsShownWithoutWhatFollowsIt() {
         api.json(ApiCall.json(
                 "POST",

@@ -111,6 +111,18 @@ class FindCommandsIT {
     }
 
     @Test
+    void fieldInsideAnotherOneIsFoundAndBrokenJsonHasNone() {
+        run("write nested {'a':{'b':'x','c':[{'b':2}]},'a.b':'y'} --key {'k':1}");
+        run("write nested {'a':{'b':3},oops} --key {'k':2}");
+
+        assertThat(run("read nested --format jsonl --fields a.b,a,a.c.b,key.k"))
+                .map(line -> line.replaceFirst(".*\"fields\":", ""))
+                .containsExactlyInAnyOrder(
+                        json("{'a.b':['x','y'],'a':{'b':'x','c':[{'b':2}]},'a.c.b':2,'key.k':1}}"),
+                        json("{'key.k':2}}"));
+    }
+
+    @Test
     void fieldsKeepTheirSpellingAndTheirNamesStayText() {
         run("write odd {'=a,b':'@x','n':1.50e3,'a.b':{'c':[1,\n2]},'l':[{'k':true},{'k':null}],'\\u001b':'\\u001b'}");
         String read = "read odd --fields '=a,b',n,a.b.c,l.k,none --format ";

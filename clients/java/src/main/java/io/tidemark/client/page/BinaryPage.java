@@ -34,8 +34,8 @@ public final class BinaryPage {
     }
 
     /**
-     * Returns the page as its JSON would give it, but headers have no {@code text}. Only JSON has decoded records, and the
-     * largest ones. So the result is empty if a record may have a schema or is too large, and if the answer is something else.
+     * Returns the page as its JSON would give it. Only JSON has decoded records, and the largest ones.
+     * So the result is empty if a record may have a schema or is too large, and if the answer is something else.
      */
     public static Optional<Page> parse(byte[] answer) {
         return new BinaryPage(ByteBuffer.wrap(answer), /* isRaw= */ false).page();
@@ -112,6 +112,7 @@ public final class BinaryPage {
             ObjectNode header = headers.addObject().put("name", part.payload().shown());
             Payload value = part.payload();
             header.put("value", value.isNull() ? null : value.base64());
+            value.text().filter(any -> !value.isNull()).ifPresent(text -> header.put("text", text));
         }
         return headers;
     }
