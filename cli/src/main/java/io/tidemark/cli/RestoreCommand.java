@@ -153,22 +153,23 @@ final class RestoreCommand implements Callable<Integer> {
                     spec.commandLine(), "--from needs --data, and takes no other option but --yes");
         }
         ItemAndObjectStores.checkExists(new StorageBackend.Directory(from));
-        confirmation.require(() -> "Replace the data in " + directory.path() + " with " + from + "?");
+        Path data = directory.path();
+        String absence = Files.notExists(data) ? "The directory " + data + " did not exist. " : "";
+        confirmation.require(() -> absence + "Replace the data in " + data + " with " + from + "?");
         PrintWriter out = spec.commandLine().getOut();
         try {
             require(
-                    Files.notExists(directory.path()) || !Files.isSameFile(from, directory.path()),
+                    Files.notExists(data) || !Files.isSameFile(from, data),
                     "--from must be another directory than --data");
             List<String> effects = new ArrayList<>();
             Optional<Path> replaced = DirectoryRestore.run(
-                    directory.path(),
-                    from,
-                    environment.clock(),
-                    (copy, old) -> effects.addAll(describe(prepare(copy, old))));
-            out.println("Restored " + directory.path() + " from " + from + ".");
+                    data, from, environment.clock(), (copy, old) -> effects.addAll(describe(prepare(copy, old))));
+            out.println(absence + "Restored " + data + " from " + from + ".");
             effects.forEach(out::println);
-            replaced.ifPresent(old -> out.println(
-                    "The earlier data is in " + old + ". No erasure reaches it, so delete it when you are sure."));
+            replaced.ifPresent(old -> out.println("The earlier data is in " + old
+                    + ". No erasure reaches it, so delete it when you are sure. To go back:\n  "
+                    + RestoreText.shell(
+                            List.of("tidemark", "restore", "--data", data.toString(), "--from", old.toString()))));
         } catch (ParameterException | CommandFailure e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -177,16 +178,21 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private static List<String> describe(LogSwitch.Outcome outcome) {
+        String topics = outcome.droppedTopics().isEmpty()
+                ? ""
+                : "\nDropped these topics, with their tables: " + String.join(", ", outcome.droppedTopics()) + ".";
         return List.of(
                 outcome.dropped()
                         .map(count -> "Dropped " + RepairText.count(count, "record")
-                                + " that the backup lacks, counted by offsets.")
+                                + " that the earlier data still had and the backup lacks, counted by offsets." + topics)
                         .orElse("The earlier data is missing or damaged, so the dropped records cannot be counted."),
                 "Users, passwords and ACLs are those of the " + (outcome.hasOldUsers() ? "earlier data." : "backup."),
                 outcome.jumpedPartitions() == 0
                         ? "No offsets have jumped: each partition goes on at or just above its old end."
                         : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
-                                + " whose old end is unknown.");
+                                + " whose old end is unknown.",
+                "Repeat each erasure that you have made since the backup, because the erased records are back.",
+                RestoreText.PRODUCERS + " Then go through docs/backup-and-restore.md#after-the-switch.");
     }
 
     private LogSwitch.Outcome prepare(Path copy, Optional<ItemStore> old) {
@@ -196,7 +202,12 @@ final class RestoreCommand implements Callable<Integer> {
                 throw new CommandFailure(
                         "not restored: the backup lacks objects. Run `tidemark repair --data` on a copy of it.");
             }
-            return log.follow(old);
+            LogSwitch.Outcome outcome = log.follow(old);
+            if (outcome.replacesAnotherLog()) {
+                confirmation.requireConsent(
+                        "The backup is of another log: it shares no topic with the directory.", "Go on?");
+            }
+            return outcome;
         } catch (StartupException e) {
             throw new CommandFailure("not restored: the copy of the backup cannot be opened: " + e.getMessage());
         }

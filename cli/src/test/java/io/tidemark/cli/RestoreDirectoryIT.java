@@ -200,8 +200,44 @@ class RestoreDirectoryIT {
         }
 
         assertThat(restore(data(), backup()).out())
-                .contains("Dropped 4 records", "ACLs are those of the earlier data", "No offsets have jumped");
+                .contains("Dropped 4 records", "ACLs are those of the earlier data", "No offsets have jumped")
+                .contains("that the earlier data still had", "with their tables: newer.");
         assertThat(usersOf(data())).containsExactly("admin");
+    }
+
+    @Test
+    void restoreNamesTheNextStepsAndItsPrintedCommandGoesBack() throws Exception {
+        String out = restore(data(), backup()).out();
+
+        assertThat(out)
+                .contains(
+                        "Repeat each erasure", "idempotent", "#after-the-switch", "ACLs are those of the earlier data")
+                .doesNotContain("with their tables");
+        String command = "  tidemark restore ";
+        String back = out.substring(out.indexOf(command) + command.length()).strip();
+        assertThat(CommandResult.of("restore", back.split(" ", -1)).err()).isEmpty();
+        try (LocalServer server = start(data())) {
+            write(server, "f");
+            assertThat(run(server, "read", "orders", "--format=value")).isEqualTo("a\nb\nc\nd\ne\nf\n");
+        }
+    }
+
+    @Test
+    void backupOfAnotherLogChangesNothingWithoutConsent() throws Exception {
+        Path other = root.resolve("other");
+        try (LocalServer server = start(other)) {
+            run(server, "topics", "create", "orders");
+            write(server, "theirs");
+        }
+
+        CommandResult refused = restore(other, backup());
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains("of another log", "A script needs --yes");
+        assertThat(other.toFile().list()).noneMatch(name -> name.startsWith("re"));
+        try (LocalServer server = start(other)) {
+            assertThat(run(server, "read", "orders", "--format=value")).isEqualTo("theirs\n");
+        }
     }
 
     @Test
@@ -210,7 +246,8 @@ class RestoreDirectoryIT {
         addUser(backup(), "ann");
         addUser(fresh, "admin");
 
-        assertThat(restore(fresh, backup()).out())
+        assertThat(CommandResult.of("restore", "--data=" + fresh, "--from=" + backup(), "--yes")
+                        .out())
                 .contains("ACLs are those of the backup", "Offsets have jumped in 2 partitions");
         assertThat(usersOf(fresh)).containsExactly("ann");
     }
@@ -232,7 +269,9 @@ class RestoreDirectoryIT {
     @Test
     void restoreOfALostDirectorySaysThatItCannotCount() {
         assertThat(restore(root.resolve("lost"), backup()).out())
-                .contains("cannot be counted", "ACLs are those of the backup", "have jumped in 2 partitions");
+                .contains("cannot be counted", "ACLs are those of the backup", "have jumped in 2 partitions")
+                .contains(root.resolve("lost") + " did not exist");
+        assertThat(restore(root.resolve("lost"), backup()).out()).doesNotContain("did not exist");
     }
 
     private static void assertJob(String line, long offset, String value) {

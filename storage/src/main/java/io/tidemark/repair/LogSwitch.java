@@ -45,6 +45,7 @@ import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.DroppedOffsets.Range;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
@@ -83,7 +84,12 @@ public final class LogSwitch {
     private final RuntimeEnvironment environment;
 
     /** @param dropped counts offsets, so also those of markers and compacted records; empty if the old log is gone */
-    public record Outcome(Optional<Long> dropped, int jumpedPartitions, boolean hasOldUsers) {}
+    public record Outcome(
+            Optional<Long> dropped,
+            List<String> droppedTopics,
+            int jumpedPartitions,
+            boolean hasOldUsers,
+            boolean replacesAnotherLog) {}
 
     public LogSwitch(ObjectStore bucket, ItemStore restored, RuntimeEnvironment environment) {
         this.items =
@@ -159,10 +165,21 @@ public final class LogSwitch {
                 .map(item -> ProducerIdBlock.decode(item).end())
                 .reduce(since2026(ChronoUnit.MICROS), Math::max);
         replace(ProducerIdBlock.key(), new ProducerIdBlock(nextProducer).encode());
-        Optional<ItemStore> users =
-                old.filter(log -> log.get(AccessVersion.key()).isPresent());
-        users.ifPresent(this::takeUsers);
-        return new Outcome(replaced.map(this::countDropped), partitions - known, users.isPresent());
+        old.filter(LogSwitch::hasUsers).ifPresent(this::takeUsers);
+        List<TopicId> kept = publicTopics(items).stream().map(Topic::id).toList();
+        return new Outcome(
+                replaced.map(this::countDropped),
+                replaced.map(LogSwitch::publicTopics).orElse(List.of()).stream()
+                        .filter(topic -> !kept.contains(topic.id()))
+                        .map(topic -> topic.name().value())
+                        .toList(),
+                partitions - known,
+                old.filter(log -> hasUsers(log) == hasUsers(items)).isPresent(),
+                replaced.isPresent() && old.isEmpty());
+    }
+
+    private static boolean hasUsers(ItemStore log) {
+        return log.get(AccessVersion.key()).isPresent();
     }
 
     /** Topic ids and the salts of passwords are random, so only copies of one log have the same. */
