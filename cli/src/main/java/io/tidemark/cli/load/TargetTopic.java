@@ -96,11 +96,12 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         long retentionBytes = number("retention.bytes");
         long batchBytes = file.largestRecordBytes() + OVERHEAD_BYTES;
         String any = "=" + Long.MAX_VALUE;
+        String policy = configs.getOrDefault("cleanup.policy", "").replace(" ", "");
         // The policy alone would start a retention that has had no effect so far.
-        String keepAll = configs.getOrDefault("cleanup.policy", "").contains("delete")
-                ? ""
-                : " retention.ms=-1 retention.bytes=-1";
-        refuseIf(isCompacted(), "keep only the newest record of each key", "cleanup.policy=delete" + keepAll);
+        String keepAll = policy.contains("delete") ? "" : " retention.ms=-1 retention.bytes=-1";
+        String back = "\nAfter the load, turn compaction on again: tidemark topics configure " + name
+                + " cleanup.policy=" + policy;
+        refuseIf(isCompacted(), "keep only the newest record of each key", "cleanup.policy=delete" + keepAll + back);
         refuseIf(
                 "LogAppendTime".equals(configs.get("message.timestamp.type")),
                 "replace the times of the records",

@@ -189,7 +189,8 @@ class LoadCommandIT {
         api.createTopic("only-compacted", Optional.empty(), Map.of("cleanup.policy", "compact"));
 
         assertThat(load("only-compacted", lines(2)).err())
-                .contains("cleanup.policy=delete retention.ms=-1 retention.bytes=-1");
+                .contains("cleanup.policy=delete retention.ms=-1 retention.bytes=-1")
+                .contains("turn compaction on again: tidemark topics configure only-compacted cleanup.policy=compact");
     }
 
     @Test
