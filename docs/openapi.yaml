@@ -5892,6 +5892,14 @@ components:
         partition_id:
           $ref: "#/components/schemas/PartitionId"
         table: {type: boolean, description: "true in place of `partition_id`, for the rows of the Iceberg table"}
+        origins:
+          description: |
+            With `table`, only rows whose header `__dlq.errors.topic` names one of these topics go. A row without that header
+            counts for the table's own topic, which can be deleted.
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items: {type: string}
         key:
           description: The stored bytes, as in a write. Give a key that has a schema with the type BINARY.
           allOf:

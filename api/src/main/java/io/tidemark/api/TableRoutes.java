@@ -68,12 +68,18 @@ final class TableRoutes {
     }
 
     /** Stores the request also if the rows stay for now, so that they go once the user has removed the cause. */
-    ApiReply erase(ApiRequest request, Bytes key) {
-        Topic topic = service.topic(request);
-        List<Long> ends = service.offsetsOf(topic).stream()
+    ApiReply erase(ApiRequest request, Bytes key, List<String> origins) {
+        // The table of a deleted topic can have letters of other topics too.
+        Optional<Topic> topic = origins.isEmpty()
+                ? Optional.of(service.topic(request))
+                : service.tidemark().topics().describe(request.topic()).toOptional();
+        List<Long> ends = topic.map(service::offsetsOf).orElse(List.of()).stream()
                 .map(each -> each.offsets().highWatermark())
                 .toList();
-        Optional<StoredTable> table = tables.erase(topic, key, ends);
+        Optional<StoredTable> table = Optional.empty();
+        for (String origin : origins.isEmpty() ? List.of("") : origins) {
+            table = tables.erase(request.topic(), topic, key, origin, ends);
+        }
         table.map(StoredTable::progress)
                 .flatMap(last -> last.obstacle().isEmpty()
                         ? last.error().or(() -> Optional.of(NO_RUN))

@@ -214,7 +214,7 @@ final class TopicRoutes {
         ErasureJson body = ErasureJson.read(request.text());
         if (body.partition().isEmpty()) {
             request.describeChange(Change.of("table", true));
-            return new TableRoutes(service).erase(request, body.key());
+            return new TableRoutes(service).erase(request, body.key(), body.origins());
         }
         int partition = body.partition().get();
         Change change = Change.of("partition", partition);

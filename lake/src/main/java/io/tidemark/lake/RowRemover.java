@@ -7,6 +7,7 @@ import io.tidemark.topic.StoredTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +38,7 @@ import org.apache.iceberg.io.CloseableIterable;
  */
 record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergTable table) {
     private static final List<String> COLUMNS = List.of("kafka_partition", "kafka_offset", "kafka_key");
+    private static final String HEADERS = "kafka_headers";
     private static final String FOREIGN_FILES =
             "Another program has added delete files, partitions or another format. Let it rewrite the files.";
 
@@ -112,6 +114,11 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         List<DataFile> removed = new ArrayList<>();
         List<DataFile> written = new ArrayList<>();
         Schema schema = metadata.schema();
+        // Headers can be most of a file, so only a request with an origin reads them.
+        Schema searched = open.stream().allMatch(request -> request.origin().isEmpty())
+                ? schema.select(COLUMNS)
+                : schema.select(
+                        Stream.concat(COLUMNS.stream(), Stream.of(HEADERS)).toList());
         Instant now = run.clock().instant();
         String cursor = last;
         long bytes = 0;
@@ -119,7 +126,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
             if (!FileRewriter.canRead(file) || !FileRewriter.canRewrite(table, metadata)) {
                 throw new TableException("Cannot remove rows. " + FOREIGN_FILES);
             }
-            if (hasRows(file, schema.select(COLUMNS), byHash)) {
+            if (hasRows(file, searched, byHash)) {
                 removed.add(file);
                 Predicate<StructLike> stays = matcher(schema, byHash).negate();
                 FileRewriter.write(table, schema, List.of(file), now, stays, () -> true)
@@ -160,7 +167,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         }
     }
 
-    private static Predicate<StructLike> matcher(Schema schema, Map<Bytes, List<RowRemoval>> byHash) {
+    private Predicate<StructLike> matcher(Schema schema, Map<Bytes, List<RowRemoval>> byHash) {
         int[] at = COLUMNS.stream()
                 .mapToInt(name -> TableSchema.positionOf(name, schema))
                 .toArray();
@@ -168,8 +175,19 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
             ByteBuffer key = row.get(at[2], ByteBuffer.class);
             return Stream.of(Bytes.EMPTY, key == null ? Bytes.EMPTY : Sha256.of(key.duplicate()))
                     .flatMap(hash -> byHash.getOrDefault(hash, List.of()).stream())
-                    .anyMatch(each -> each.covers(row.get(at[0], Integer.class), row.get(at[1], Long.class)));
+                    .anyMatch(each -> each.covers(row.get(at[0], Integer.class), row.get(at[1], Long.class))
+                            && (each.origin().isEmpty() || each.origin().equals(originOf(row, schema))));
         };
+    }
+
+    private String originOf(StructLike row, Schema schema) {
+        List<?> headers = row.get(TableSchema.positionOf(HEADERS, schema), List.class);
+        return headers.stream()
+                .map(StructLike.class::cast)
+                .filter(header -> "__dlq.errors.topic".equals(header.get(0, String.class)))
+                .flatMap(header -> Stream.ofNullable(header.get(1, ByteBuffer.class)))
+                .map(name -> StandardCharsets.UTF_8.decode(name.duplicate()).toString())
+                .reduce(stored.topic().value(), (earlier, later) -> later);
     }
 
     private RowRemoval save(RowRemoval request) {

@@ -9,6 +9,7 @@ import io.tidemark.layout.RowRemoval;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.StoredTable;
@@ -26,6 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.TableProperties;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,10 +90,14 @@ class RowRemovalTest {
     }
 
     private void erase(String key) {
+        erase(key, "");
+    }
+
+    private void erase(String key, String origin) {
         List<Long> ends = LogCopier.offsetsOf(lake.log, topic()).stream()
                 .map(PartitionOffsets::highWatermark)
                 .toList();
-        lake.log.tableAdmin().erase(topic(), Bytes.utf8(key), ends);
+        lake.log.tableAdmin().erase(topic().name(), Optional.of(topic()), Bytes.utf8(key), origin, ends);
     }
 
     private List<RowRemoval> requests() {
@@ -120,6 +126,34 @@ class RowRemovalTest {
                 .hasSize(3)
                 .doesNotContain(before.get(0))
                 .contains(before.get(1));
+    }
+
+    @Test
+    void requestWithAnOriginRemovesOnlyTheLettersOfThatTopic() {
+        lake.append(ORDERS, 0, List.of(letter("a1", "users"), letter("a2", "jobs"), letter("b1", "users")));
+        copy(0, "a3");
+        lake.append(ORDERS, 1, List.of(letter("a4", null), letter("a5", "users2"), letter("a6", "users")));
+
+        erase("a", "users");
+        erase("a", "unused");
+        run();
+        assertThat(lake.copied()).containsExactly("0 1 a2", "0 2 b1", "0 3 a3", "1 0 a4", "1 1 a5");
+
+        erase("a", ORDERS);
+        run();
+        assertThat(lake.copied()).containsExactly("0 1 a2", "0 2 b1", "1 1 a5");
+    }
+
+    private NewRecord letter(String value, @Nullable String origin) {
+        return new NewRecord(
+                lake.world.clock().millis(),
+                Optional.of(Bytes.utf8(value.substring(0, 1))),
+                Optional.of(Bytes.utf8(value)),
+                List.of(
+                        new RecordHeader("trace", Optional.of(Bytes.utf8("users"))),
+                        new RecordHeader(
+                                "__dlq.errors.topic",
+                                Optional.ofNullable(origin).map(Bytes::utf8))));
     }
 
     @Test

@@ -17,12 +17,14 @@ import java.util.stream.IntStream;
  * Its sort key follows from the rows, so a repeated or late request replaces no other.
  *
  * @param keyHash the SHA-256 of the key whose rows go. If it has no bytes, the rows of all keys go.
+ * @param origin the topic whose dead letters go, or empty for all rows. A row that is no letter comes from the table's own topic.
  * @param from the first offset that goes
  * @param ends for each partition, the first offset that stays. An empty list means all offsets of all partitions.
  * @param cursor the data files up to this place have none of the rows; empty before the first file
  * @param snapshot the sequence number of the snapshot for which the cursor holds
  */
-public record RowRemoval(TopicId topic, Bytes keyHash, long from, List<Long> ends, String cursor, long snapshot) {
+public record RowRemoval(
+        TopicId topic, Bytes keyHash, String origin, long from, List<Long> ends, String cursor, long snapshot) {
     /** The cursor of a request that has read all files with its offsets. It sorts after each place. */
     public static final String DONE = "~";
 
@@ -31,7 +33,7 @@ public record RowRemoval(TopicId topic, Bytes keyHash, long from, List<Long> end
         List<Long> ends = IntStream.rangeClosed(0, id.partition())
                 .mapToObj(partition -> partition == id.partition() ? end : 0)
                 .toList();
-        return new RowRemoval(id.topic(), keyHash, from, ends, "", 0);
+        return new RowRemoval(id.topic(), keyHash, "", from, ends, "", 0);
     }
 
     public boolean covers(int partition, long offset) {
@@ -43,11 +45,11 @@ public record RowRemoval(TopicId topic, Bytes keyHash, long from, List<Long> end
     }
 
     public RowRemoval at(String newCursor, long newSnapshot) {
-        return new RowRemoval(topic, keyHash, from, ends, newCursor, newSnapshot);
+        return new RowRemoval(topic, keyHash, origin, from, ends, newCursor, newSnapshot);
     }
 
     public ItemKey key() {
-        Bytes rows = Bytes.concat(List.of(keyHash, Bytes.utf8(from + ":" + TableItem.text(ends))));
+        Bytes rows = Bytes.concat(List.of(keyHash, Bytes.utf8(origin + ":" + from + ":" + TableItem.text(ends))));
         String id = HexFormat.of().formatHex(Sha256.of(rows.asByteBuffer()).toByteArray(), 0, 16);
         return new ItemKey(TableItem.PARTITION_KEY, "#" + topic + "#" + id);
     }
@@ -59,6 +61,7 @@ public record RowRemoval(TopicId topic, Bytes keyHash, long from, List<Long> end
     public Item encode() {
         return new ItemBuilder()
                 .set("hash", ItemValue.of(keyHash))
+                .set("origin", ItemValue.of(origin))
                 .set("from", ItemValue.of(from))
                 .set("ends", ItemValue.of(TableItem.text(ends)))
                 .set("cursor", ItemValue.of(cursor))
@@ -68,8 +71,10 @@ public record RowRemoval(TopicId topic, Bytes keyHash, long from, List<Long> end
 
     public static RowRemoval decode(TopicId topic, Item item) {
         AttributeReader read = ItemFormatVersion.read("removal of rows of the topic " + topic, item);
+        Bytes hash = read.bytes("hash");
         List<Long> ends = TableItem.offsets(read.text("ends"));
+        String origin = read.text("origin");
         return new RowRemoval(
-                topic, read.bytes("hash"), read.number("from"), ends, read.text("cursor"), read.number("snapshot"));
+                topic, hash, origin, read.number("from"), ends, read.text("cursor"), read.number("snapshot"));
     }
 }

@@ -123,11 +123,12 @@ public final class TableAdmin {
      * @param ends for each partition, the offset from which rows stay
      * @return the table, unless there is none or it is being dropped
      */
-    public Optional<StoredTable> erase(Topic topic, Bytes key, List<Long> ends) {
-        Optional<StoredTable> found = tableOf(topic.name()).filter(table -> !table.dropping());
+    public Optional<StoredTable> erase(
+            TopicName name, Optional<Topic> live, Bytes key, String origin, List<Long> ends) {
+        Optional<StoredTable> found = tableOf(name).filter(table -> !table.dropping());
         Bytes hash = Sha256.of(key.asByteBuffer());
-        found.ifPresent(table -> registry.request(
-                new RowRemoval(table.topicId(), hash, 0, table.belongsTo(topic) ? ends : List.of(), "", 0)));
+        List<Long> own = found.flatMap(table -> live.filter(table::belongsTo)).isPresent() ? ends : List.of();
+        found.ifPresent(table -> registry.request(new RowRemoval(table.topicId(), hash, origin, 0, own, "", 0)));
         return found;
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.record.RecordPart;
+import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,13 +11,23 @@ import java.util.Optional;
  * The body of a request to erase the history of a key.
  *
  * @param partition empty for the rows of the table
+ * @param origins the topics whose dead letters leave the table; empty for all rows
  */
-public record ErasureJson(Optional<Integer> partition, Bytes key) {
+public record ErasureJson(Optional<Integer> partition, Bytes key, List<String> origins) {
     public static ErasureJson read(String text) {
-        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("partition_id", "table", "key"));
+        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("partition_id", "table", "origins", "key"));
         Optional<Long> partition = body.number("partition_id", Integer.MIN_VALUE, Integer.MAX_VALUE);
         if (partition.isPresent() == body.flag("table").orElse(false)) {
             throw HttpErrorException.badRequest("The body needs either partition_id, or table with the value true.");
+        }
+        List<String> origins = body.list("origins", 1_000).stream()
+                .map(name -> TopicName.parse(name.isTextual() ? name.textValue() : "")
+                        .toOptional()
+                        .orElseThrow(() -> body.invalid("origins", "has an entry that is no name of a topic"))
+                        .value())
+                .toList();
+        if (body.value("origins").isPresent() && (origins.isEmpty() || partition.isPresent())) {
+            throw body.invalid("origins", "needs table, and at least one topic");
         }
         // The newest schema could give other bytes than the one that the records were written with.
         NewPayload key = NewPayload.read(
@@ -24,7 +35,7 @@ public record ErasureJson(Optional<Integer> partition, Bytes key) {
                     throw HttpErrorException.badRequest(
                             where + " needs the type STRING or BINARY, because an erasure compares stored bytes.");
                 });
-        return new ErasureJson(
-                partition.map(Long::intValue), key.bytes().orElseThrow(() -> body.invalid("key", "needs data")));
+        Bytes bytes = key.bytes().orElseThrow(() -> body.invalid("key", "needs data"));
+        return new ErasureJson(partition.map(Long::intValue), bytes, origins);
     }
 }

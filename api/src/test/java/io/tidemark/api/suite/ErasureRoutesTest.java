@@ -92,6 +92,8 @@ abstract class ErasureRoutesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'key':{'type':'STRING','data':'ann'}}                  | 400 | partition_id
             {'partition_id':0,'table':true}                         | 400 | either
+            {'partition_id':0,'origins':['a']}                      | 400 | origins needs table
+            {'table':true,'origins':['']}                           | 400 | name of a topic
             {'partition_id':0}                                      | 400 | key
             {'partition_id':0,'key':'ann'}                          | 400 | key
             {'partition_id':0,'key':{'type':'STRING'}}              | 400 | needs data

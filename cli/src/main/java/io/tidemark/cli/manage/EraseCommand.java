@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "It searches the topic, asks, and writes a tombstone to each partition that has exactly this key.",
             "It fails if the key can stay in the dead letters or the table, and names the place.",
+            "It looks into no value or header, so a dead letter without a key stays, with its error text.",
             "",
             "  tidemark erase customers --key c-17"
         })
@@ -80,9 +82,17 @@ public final class EraseCommand implements Callable<Integer> {
         Bytes key = key();
         ApiClient api = connection.connect();
         Map<String, String> configs = new HashMap<>();
-        api.list(ApiCall.topicPath(topic) + "/configs")
-                .forEach(config -> configs.put(
-                        config.path("name").asText(), config.path("value").asText()));
+        try {
+            api.list(ApiCall.topicPath(topic) + "/configs")
+                    .forEach(config -> configs.put(
+                            config.path("name").asText(), config.path("value").asText()));
+        } catch (ApiRefusal e) {
+            throw !e.is("UNKNOWN_TOPIC_OR_PARTITION")
+                    ? e
+                    : new CommandFailure(e.getMessage() + e.hint()
+                            + " If it was deleted, its table and dead letters can still have the key."
+                            + " Then create an empty topic with that name, and repeat this command.");
+        }
         boolean hasKeyIndex = Boolean.parseBoolean(configs.get(TopicConfig.KEY_INDEX));
         PrintWriter err = spec.commandLine().getErr();
         KeyCounts found = new KeyCounts(api, topic, key, hasKeyIndex, err);
@@ -110,7 +120,7 @@ public final class EraseCommand implements Callable<Integer> {
                 targets.add("the key's dead letters in " + copy.name());
             }
             if (copy.hasTable()) {
-                targets.add("the key's rows in the table of " + copy.name());
+                targets.add(copies.rowsOf(copy) + " in the table of " + copy.name());
             }
         });
         if (!open.isEmpty()) {
@@ -132,7 +142,6 @@ public final class EraseCommand implements Callable<Integer> {
             }
             outcome = copies.erase(listing::summarize);
         }
-        outcome.notes().forEach(listing::summarize);
         if (!outcome.leftovers().isEmpty()) {
             throw new CommandFailure(String.join("\n", outcome.leftovers()));
         }

@@ -31,15 +31,17 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     /** The origin of a record that is too large for HTTP. It may be a letter of this topic. */
     private static final String TOO_LARGE = "an unknown topic";
 
-    /** @param partitions those with letters of the key that have no order yet */
-    record Copy(String name, Set<Integer> partitions, boolean hasTable) {}
+    /**
+     * @param partitions those with letters of the key that have no order yet
+     * @param origins the topics whose rows leave the table; empty for all
+     */
+    record Copy(String name, Set<Integer> partitions, boolean hasTable, Set<String> origins) {}
 
     /**
      * @param hasLetterTopics whether a queue or a subscription can be writing a letter
      * @param leftovers a sentence for each place in which the key can stay
-     * @param notes a sentence for each place of which nobody can tell whose rows it has
      */
-    record Outcome(boolean hasLetterTopics, List<String> leftovers, List<String> notes) {}
+    record Outcome(boolean hasLetterTopics, List<String> leftovers) {}
 
     /** Passes on the topic, then the topics with its letters, and then those with letters of these, each after its search. */
     Outcome walk(Consumer<Copy> action) {
@@ -51,7 +53,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 copies = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/copies"));
             } catch (CommandFailure e) {
                 failures.add("The key can stay in the table and the dead letters. " + e.getMessage());
-                return new Outcome(false, failures, List.of());
+                return new Outcome(false, failures);
             }
             List<String> tables = copies.path("topics_with_table")
                     .valueStream()
@@ -69,10 +71,8 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 Optional<Set<Integer>> partitions =
                         name.equals(topic) ? Optional.of(Set.of()) : search(name, followed, leftovers);
                 if (partitions.isPresent() && followed.add(name)) {
-                    attempt(
-                            name,
-                            failures,
-                            () -> action.accept(new Copy(name, partitions.get(), tables.contains(name))));
+                    Copy copy = new Copy(name, partitions.get(), tables.contains(name) && !isShared(name), Set.of());
+                    attempt(name, failures, () -> action.accept(copy));
                 }
             }
             // Letters of the topic itself are all found in the first round.
@@ -82,19 +82,19 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                             + " and delete for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
                 }
                 failures.addAll(leftovers);
-                List<String> notes = new ArrayList<>();
                 for (String name : tables) {
                     if (!names.contains(name) && isOfSubscription(name)) {
                         failures.add("The key can stay in the table of the deleted topic " + name
                                 + ". Drop that table, or create that topic again. Then repeat this command.");
-                    } else if (!followed.contains(name) && name.startsWith("dlq.")) {
-                        notes.add(
-                                "If " + name + " has had letters of " + topic + ", its table can still have them. Then "
-                                        + (names.contains(name) ? "run: " : "create that topic again, and run: ")
-                                        + commandFor.apply(name));
+                    } else if (isShared(name)) {
+                        try {
+                            action.accept(new Copy(name, Set.of(), true, followed));
+                        } catch (CommandFailure e) {
+                            failures.add("The key can stay in the table of " + name + ". " + e.getMessage());
+                        }
                     }
                 }
-                return new Outcome(!names.isEmpty(), failures, notes);
+                return new Outcome(!names.isEmpty(), failures);
             }
         }
     }
@@ -131,6 +131,11 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         return Optional.of(origins.keySet()).filter(any -> isCopy.get());
     }
 
+    /** The table of such a topic can have letters of any topic, also those that its own topic has lost. */
+    private boolean isShared(String name) {
+        return name.startsWith("dlq.") && !name.equals(topic) && !isOfSubscription(name);
+    }
+
     private boolean isOfSubscription(String name) {
         return name.matches(Pattern.quote(topic) + "(\\.[^.]+\\.dead)+");
     }
@@ -144,10 +149,16 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 report.accept("Maintenance removes the key's dead letters from " + copy.name + " too.");
             }
             if (copy.hasTable) {
-                send(copy.name, StrictJsonMapper.object().put("table", true));
-                report.accept("The table of " + copy.name + " loses the key's rows in its next runs.");
+                ObjectNode body = StrictJsonMapper.object().put("table", true);
+                copy.origins.forEach(origin -> body.withArrayProperty("origins").add(origin));
+                send(copy.name, body);
+                report.accept("The table of " + copy.name + " loses " + rowsOf(copy) + " in its next runs.");
             }
         });
+    }
+
+    String rowsOf(Copy copy) {
+        return copy.origins.isEmpty() ? "the key's rows" : "any rows of the key that came from " + topic;
     }
 
     private void attempt(String name, List<String> leftovers, Runnable step) {

@@ -15,6 +15,7 @@ import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.table.TableRegistry;
 import io.tidemark.testing.TidemarkServer;
+import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TopicName;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -168,15 +169,80 @@ final class EraseCopiesIT {
     }
 
     @Test
-    void tableOfLettersThatAreGoneIsErasedForASubscriptionAndNamedForAQueue() {
+    void tableOfLettersThatAreGoneLosesOnlyTheRowsFromTheTopic() {
         TestEnvironment log =
                 logWithTables("TOPIC.mail.dead", "TOPIC.mail.dead.again.dead", "TOPIC.eu.mail.dead", "dlq.packers");
 
         CommandResult result = eraseIn(log);
 
         assertThat(result.status()).as(result.err()).isZero();
-        assertThat(result.err()).contains(named("Then run: tidemark erase dlq.packers --key=KEY"));
-        assertThat(tablesWithARequest(log)).containsExactly("TOPIC.mail.dead", "TOPIC.mail.dead.again.dead");
+        assertThat(result.err()).doesNotContain("tidemark erase dlq.packers");
+        assertThat(tablesWithARequest(log))
+                .containsExactlyInAnyOrder("TOPIC.mail.dead", "TOPIC.mail.dead.again.dead", "dlq.packers");
+        assertThat(originsIn(log, "TOPIC.mail.dead")).containsExactly("");
+        assertThat(originsIn(log, "dlq.packers"))
+                .containsExactlyInAnyOrder("TOPIC", "TOPIC.mail.dead", "TOPIC.mail.dead.again.dead");
+    }
+
+    @Test
+    void tableOfAQueueWithLettersLosesThemAndTheirTombstoneButNoRowOfAnotherTopic() {
+        TestEnvironment log = logWithTables("dlq.packers", "dlq.others");
+
+        CommandResult result = resultIn(
+                log,
+                "write dlq.packers ours -k KEY --header __dlq.errors.topic=TOPIC",
+                "write dlq.others theirs -k KEY --header __dlq.errors.topic=jobs",
+                "erase TOPIC -k KEY -y");
+
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(originsIn(log, "dlq.packers")).containsExactlyInAnyOrder("TOPIC", "dlq.packers");
+        assertThat(originsIn(log, "dlq.others")).containsExactlyInAnyOrder("TOPIC", "dlq.packers");
+    }
+
+    @Test
+    void eraseOfTheLettersThemselvesTakesTheRowsOfAllTopics() {
+        TestEnvironment log = logWithTables("dlq.packers", "dlq.packers.mail.dead");
+
+        assertThat(resultIn(log, "erase dlq.packers -k KEY -y").status()).isZero();
+
+        assertThat(originsIn(log, "dlq.packers")).containsExactly("");
+        assertThat(originsIn(log, "dlq.packers.mail.dead")).containsExactly("");
+    }
+
+    @Test
+    void tableOfAQueueThatKeepsRowsFailsWithoutACommandThatErasesMore() {
+        TestEnvironment log = logWithTables("dlq.packers");
+        StoredTable table = log.process().tables().list().get(0);
+        log.process()
+                .tables()
+                .report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("The tag x")));
+
+        CommandResult result = resultIn(log, "erase TOPIC -k KEY -y");
+
+        assertThat(result.status()).isOne();
+        assertThat(result.err())
+                .contains("can stay in the table of dlq.packers", "The tag x")
+                .doesNotContain("tidemark erase dlq.packers");
+    }
+
+    @Test
+    void eachOriginGetsItsRequestAlthoughTheTableKeepsRowsForNow() {
+        TestEnvironment log = logWithTables("dlq.packers", "TOPIC.mail.dead");
+        StoredTable table =
+                log.process().tables().find(new TopicName("dlq.packers")).orElseThrow();
+        log.process().tables().report(table, table.progress().withError("Glue has denied it"));
+
+        assertThat(resultIn(log, "erase TOPIC -k KEY -y").err()).containsOnlyOnce("Glue has denied it");
+
+        assertThat(originsIn(log, "dlq.packers")).containsExactlyInAnyOrder("TOPIC", "TOPIC.mail.dead");
+    }
+
+    @Test
+    void deletedTopicFailsAndNamesTheCure() {
+        CommandResult result = result("erase TOPIC -k KEY -y");
+
+        assertThat(result.status()).isOne();
+        assertThat(result.err()).contains(named("no topic TOPIC"), "table and dead letters", "create an empty topic");
     }
 
     @Test
@@ -190,11 +256,11 @@ final class EraseCopiesIT {
 
         assertThat(failed.status()).isOne();
         assertThat(failed.err())
-                .contains(
-                        named("can stay in the table of the deleted topic TOPIC.mail.dead"),
-                        "create that topic again, and run: tidemark erase dlq.packers");
+                .contains(named("can stay in the table of the deleted topic TOPIC.mail.dead"))
+                .doesNotContain("tidemark erase dlq.packers");
+        assertThat(originsIn(log, "dlq.packers")).containsExactly("TOPIC");
         assertThat(eraseIn(log).status()).isZero();
-        assertThat(tablesWithARequest(log)).containsExactly("TOPIC.mail.dead");
+        assertThat(tablesWithARequest(log)).containsExactlyInAnyOrder("TOPIC.mail.dead", "dlq.packers");
     }
 
     @ParameterizedTest
@@ -236,11 +302,24 @@ final class EraseCopiesIT {
     }
 
     private CommandResult eraseIn(TestEnvironment log) {
+        return resultIn(log, "erase TOPIC -k KEY -y");
+    }
+
+    /** Returns the result of the last command. */
+    private CommandResult resultIn(TestEnvironment log, String... lines) {
         try (ServerApiHost host = new ServerApiHost()) {
             host.start(new HandlerDependencies(log.process(), "test", log.clock()));
             url = host.url();
-            return result("erase TOPIC -k KEY -y");
+            Stream.of(lines).limit(lines.length - 1L).forEach(this::run);
+            return result(lines[lines.length - 1]);
         }
+    }
+
+    private List<String> originsIn(TestEnvironment log, String name) {
+        TableRegistry tables = log.process().tables();
+        return tables.removals(tables.find(new TopicName(named(name))).orElseThrow()).stream()
+                .map(request -> request.origin().replace(topic, "TOPIC"))
+                .toList();
     }
 
     private List<String> tablesWithARequest(TestEnvironment log) {
