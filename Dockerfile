@@ -19,6 +19,8 @@ RUN ./mvnw -B package -DskipTests -pl cli -am \
 
 FROM eclipse-temurin:25-jre
 COPY --from=build /tidemark /opt/tidemark
+# Writes the class archive, with which the server starts faster.
+RUN /opt/tidemark/tidemark local --help >/dev/null
 RUN useradd --system tidemark && install -d -m 700 -o tidemark /data
 USER tidemark
 VOLUME /data

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Runs some commands against a port of its own. The start script puts the classes that they load into a class data
- * archive, with which each later command starts faster.
+ * Runs some commands against a port of its own, or starts the server that the arguments describe, and ends. The start
+ * script puts the classes that this loads into a class data archive, with which each later start is faster.
  */
 public final class Rehearsal {
     /** It passes for a list of clusters, of topics, and of records. */
@@ -25,6 +25,10 @@ public final class Rehearsal {
     private Rehearsal() {}
 
     public static void main(String[] arguments) throws IOException {
+        if (arguments.length > 0) {
+            Main.prepare(List.of(arguments));
+            Runtime.getRuntime().halt(Main.run(List.of(arguments), new Output(System.out), new Output(System.err)));
+        }
         Main.prepare(List.of("topics"));
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
@@ -40,7 +41,7 @@ class StartScriptIT {
 
     /** What a Java does that is asked to list the classes that it loads. */
     private static final String LIST_CLASSES =
-            "case $2 in *DumpLoadedClassList*) echo java/lang/Object >\"${2#*=}\"; esac; ";
+            "for word; do case $word in *DumpLoadedClassList*) echo java/lang/Object >\"${word#*=}\"; esac; done; ";
 
     /** What a Java does that has a compiler, and that is asked to run the server. */
     private static final String JDK = """
@@ -228,10 +229,46 @@ class StartScriptIT {
         // Java's default archive lacks this class.
         assertThat(directory.resolve("classes")).content().contains("java.sql.Time source: shared objects file");
 
-        File[] archives = builtScript.resolveSibling("lib").toFile().listFiles((folder, name) -> name.contains(".jsa"));
+        File[] archives = builtScript
+                .resolveSibling("lib")
+                .toFile()
+                .listFiles((folder, name) -> name.matches(".*-commands-.*jsa"));
         assertThat(archives).hasSize(1);
         Files.delete(archives[0].toPath());
         Files.writeString(archives[0].toPath(), "damaged".repeat(1_000));
+        assertThat(run(command, JAVA)).isEqualTo(first);
+    }
+
+    @Test
+    @Nightly
+    void serverLoadsItsClassesFromAnArchiveAndIgnoresOneThatIsDamagedOrCutOff() throws Exception {
+        // The server ends at this mistake, but only after Java has mapped the archive.
+        List<String> command = List.of(
+                "env",
+                "TIDEMARK_JAVA_OPTIONS=-Xlog:class+load:file=classes",
+                builtScript.toString(),
+                "local",
+                "--port=x");
+        String fromArchive = "io.tidemark.cli.LocalCommand source: shared objects file";
+
+        ScriptResult first = run(command, JAVA);
+
+        assertThat(first.out()).startsWith("tidemark: --port");
+        assertThat(directory.resolve("classes")).content().contains(fromArchive);
+        File[] archives = builtScript
+                .resolveSibling("lib")
+                .toFile()
+                .listFiles((folder, name) -> name.contains("-server-") && name.endsWith(".jsa"));
+        assertThat(archives).hasSize(1);
+        byte[] bytes = Files.readAllBytes(archives[0].toPath());
+        Arrays.fill(bytes, bytes.length / 4, bytes.length / 2, (byte) 7);
+        Files.delete(archives[0].toPath());
+        Files.write(archives[0].toPath(), bytes);
+
+        assertThat(run(command, JAVA)).isEqualTo(first);
+        assertThat(directory.resolve("classes")).content().doesNotContain(fromArchive);
+
+        Files.write(archives[0].toPath(), Arrays.copyOf(bytes, bytes.length / 8));
         assertThat(run(command, JAVA)).isEqualTo(first);
     }
 
@@ -254,7 +291,9 @@ class StartScriptIT {
         Path jar = Files.createFile(lib.resolve("server.jar"));
         List<String> command = List.of(script.toString(), "topics");
         String java = java(
-                        "17.0.1", LIST_CLASSES + "[ $1 != -Xshare:dump ] || echo written | tee -a asked >\"${3#*=}\"")
+                        "17.0.1",
+                        LIST_CLASSES + "case \"$*\" in *-Xshare:dump*) for word; do case $word in *SharedArchiveFile*)"
+                                + " echo written | tee -a asked >\"${word#*=}\"; esac; done; esac")
                 .toString();
         run(command, java);
         run(command, java);
@@ -264,7 +303,7 @@ class StartScriptIT {
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         run(command, java);
         assertThat(directory.resolve("asked")).content().hasLineCount(2);
-        File[] archives = lib.toFile().listFiles((folder, name) -> name.contains(".jsa"));
+        File[] archives = lib.toFile().listFiles((folder, name) -> name.endsWith(".jsa"));
         assertThat(archives).hasSize(1);
 
         Files.setLastModifiedTime(Files.writeString(archives[0].toPath(), ""), FileTime.fromMillis(0));
