@@ -85,8 +85,10 @@ class Server:
             subprocess.run([command, *map(str, words), "--url", self.url], stdout=file, check=True)
         return cpu_ms_of_ended_commands() + cpu_ms_of(self.pid) - before
 
-    def load(self, file: Path, partitions: int) -> float:
-        return self.run("load", f"t{next(NUMBERS)}", file, "--key=id", f"--partitions={partitions}")
+    def load(self, file: Path, topics: list[str], command: str = TODAY) -> float:
+        """Adds the name of the new topic to the list."""
+        topics.append(f"t{next(NUMBERS)}")
+        return self.run("load", topics[-1], file, "--key=id", "--partitions=6", command=command)
 
     def filled(self, file: Path, partitions: int, *, merged: bool) -> str:
         """Returns the name of a new topic."""
@@ -152,7 +154,13 @@ def row_load() -> None:
     with started() as server:
         for kind, name in ("jsonl", "JSON"), ("csv", "CSV"):
             peer = partial(in_duckdb, f"CREATE TABLE orders AS FROM '{file_of(kind)}'")
-            compare(f"`load` of {name}, beside DuckDB", partial(server.load, file_of(kind), 6), peer)
+            topics: list[str] = []
+            load = partial(server.load, file_of(kind), topics)
+            compare(f"`load` of {name}, beside the last release", load, partial(load, RELEASE))
+            for topic, output in zip(topics[-2:], ["output", "other"], strict=True):
+                server.run("read", topic, "--order=partition", "--format=jsonl", output=output)
+            require_same_output()
+            compare(f"`load` of {name}, beside DuckDB", load, peer)
 
 
 def row_tail() -> None:
