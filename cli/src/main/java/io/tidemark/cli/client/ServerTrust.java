@@ -1,9 +1,11 @@
 package io.tidemark.cli.client;
 
 import io.tidemark.client.transport.Trust;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -27,26 +29,42 @@ import org.apache.commons.io.input.BOMInputStream;
  * @param authorities a PEM file with the only certificates to trust; absent for those that Java trusts
  */
 record ServerTrust(Optional<Path> authorities) {
+    private static final int MAX_FILE_BYTES = 16 << 20;
+    private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
+
     /** Returns empty for Java's own authorities. A wrong file fails at once. */
     Optional<SSLContext> context() {
         return authorities.map(file -> Trust.only(certificatesIn(file)));
     }
 
     private static Collection<? extends Certificate> certificatesIn(Path file) {
-        CommandFailure noCertificate = new CommandFailure(
-                "The file " + file + " has no certificate that can be read. Give --ca a"
-                        + " file in UTF-8 without keys, in which each begins with the line \"-----BEGIN CERTIFICATE-----\".");
-        try (InputStream pem = BOMInputStream.builder().setPath(file).get()) {
-            var found = CertificateFactory.getInstance("X.509").generateCertificates(pem);
+        String text = "";
+        try (InputStream bytes = BOMInputStream.builder().setPath(file).get()) {
+            byte[] pem = bytes.readNBytes(MAX_FILE_BYTES);
+            text = new String(pem, StandardCharsets.ISO_8859_1);
+            var found = CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem));
             if (found.isEmpty()) {
-                throw noCertificate;
+                throw new CertificateException();
             }
             return found;
         } catch (IOException e) {
             throw new CommandFailure("The file " + file + " cannot be read. Correct --ca or TIDEMARK_CA.");
         } catch (CertificateException e) {
-            throw noCertificate;
+            throw new CommandFailure("The file " + file + " for --ca " + defectOf(text));
         }
+    }
+
+    private static String defectOf(String pem) {
+        if (pem.contains("PRIVATE KEY-----")) {
+            return "has a private key. Give a file with only certificates.";
+        } else if (pem.contains("-\0-\0")) {
+            return "is in UTF-16. Save it as UTF-8.";
+        } else if (!pem.contains(BEGIN)) {
+            return "has no certificate. Each begins with the line " + BEGIN + ".";
+        }
+        return pem.lines().anyMatch(line -> line.contains(BEGIN) && !line.equals(BEGIN))
+                ? "is indented, or has lost its line ends. " + BEGIN + " must be a line of its own."
+                : "has a certificate that is cut off or damaged, or other text after it.";
     }
 
     /** Returns what went wrong in a handshake, and what to do. */

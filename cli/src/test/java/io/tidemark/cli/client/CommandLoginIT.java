@@ -164,7 +164,22 @@ class CommandLoginIT {
         assertThat(connect("TIDEMARK_CA", saved.toString()).list("/topics")).hasSize(2);
 
         Files.writeString(saved, text, StandardCharsets.UTF_16LE);
-        assertThatThrownBy(() -> connect("TIDEMARK_CA", saved.toString())).hasMessageContaining("a file in UTF-8");
+        assertThatThrownBy(() -> connect("TIDEMARK_CA", saved.toString())).hasMessageContaining("UTF-16");
+    }
+
+    @Test
+    void authorityThatCannotBeReadGetsItsCause(@TempDir Path directory) throws IOException {
+        String certificate = Files.readString(new TestCertificates(directory).ca());
+        Path file = directory.resolve("saved.pem");
+
+        Files.writeString(file, certificate + Files.readString(directory.resolve("ca.key")));
+        assertFails("has a private key", "TIDEMARK_CA", file.toString());
+        Files.writeString(file, certificate.indent(2));
+        assertFails("is indented, or has lost its line ends", "TIDEMARK_CA", file.toString());
+        Files.writeString(file, certificate.replace('\n', ' '));
+        assertFails("is indented, or has lost its line ends", "TIDEMARK_CA", file.toString());
+        Files.writeString(file, certificate.substring(0, 200));
+        assertFails("is cut off or damaged", "TIDEMARK_CA", file.toString());
     }
 
     @Test
@@ -196,7 +211,8 @@ class CommandLoginIT {
         assertFails("needs a login. Give --user NAME", "TIDEMARK_USER", "");
         assertFails("The password of admin is missing", "TIDEMARK_PASSWORD", "");
         assertFails("refused the login of admin", "TIDEMARK_PASSWORD", "wrong-secret");
-        assertFails("Set LC_ALL=C.UTF-8", "TIDEMARK_PASSWORD", "secret-\uFFFD");
+        assertFails("set LC_ALL=C.UTF-8", "TIDEMARK_PASSWORD", "secret-\uFFFD");
+        assertFails("save that file as UTF-8", "TIDEMARK_PASSWORD", "secret-\uFFFD");
         assertFails("refused the token", "TIDEMARK_USER", "", "TIDEMARK_TOKEN", "secret");
         assertFails("Give only the name", "TIDEMARK_USER", "admin:secret");
     }
@@ -211,7 +227,7 @@ class CommandLoginIT {
         assertFails(
                 "cannot be read", "TIDEMARK_CA", directory.resolve("missing").toString());
         assertFails(
-                "has no certificate", "TIDEMARK_CA", directory.resolve("ca.key").toString());
+                "has a private key", "TIDEMARK_CA", directory.resolve("ca.key").toString());
         assertFails(
                 "has no certificate",
                 "TIDEMARK_CA",
