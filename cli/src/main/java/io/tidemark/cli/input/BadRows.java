@@ -18,6 +18,7 @@ final class BadRows {
     private static final int MAX_NAMED = 1_000;
 
     private final boolean skips;
+    private final boolean keepsMarks;
     private final List<BadRow> explained = new ArrayList<>();
 
     /** The first and the last line of each range of further bad rows. */
@@ -34,7 +35,11 @@ final class BadRows {
     private long knownDoubts = Long.MAX_VALUE;
     private Consumer<String> newRows = row -> {};
 
+    /** Whether the pass has left out the header or the byte order mark of a further file, which was joined to the first. */
+    boolean isJoined;
+
     BadRows(InputOptions options) {
+        this.keepsMarks = options.loadedUnfiltered > 0;
         this.skips = options.leavesOutBadRows();
         this.isSettled = options.decision.isPresent();
     }
@@ -57,6 +62,13 @@ final class BadRows {
 
     long aborted() {
         return aborted;
+    }
+
+    /** Removes byte order marks from the start of a line, unless an earlier release has loaded the file with them. */
+    String unmarked(String line) {
+        boolean removes = !keepsMarks && line.startsWith("\uFEFF");
+        isJoined |= removes;
+        return removes ? line.replaceFirst("\uFEFF+", "") : line;
     }
 
     void addAborted(long line) {

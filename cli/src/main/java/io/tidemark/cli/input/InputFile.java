@@ -66,11 +66,7 @@ public final class InputFile {
             RecordParser parser = switch (source.format()) {
                 case CSV, TSV ->
                     new TableParser(
-                            TableShape.of(beginning, source.format()),
-                            options.columns,
-                            times.spellings(),
-                            fields,
-                            badRows);
+                            TableShape.of(beginning, source.format()), options, times.spellings(), fields, badRows);
                 case JSONL, JSON ->
                     new JsonRecordParser(
                             source.format(),
@@ -78,7 +74,7 @@ public final class InputFile {
                             fields,
                             source.schemas(),
                             badRows,
-                            options.loadedWithAborted);
+                            options.loadedUnfiltered);
                 case LOG -> new LogParser(beginning, options, times, fields, badRows);
             };
             return new Pass(times, badRows, fields, parser);
@@ -197,8 +193,9 @@ public final class InputFile {
         return firstPass.parser() instanceof LogParser log && log.hasObjects();
     }
 
-    public boolean leavesOutAborted() {
-        return firstPass.badRows().aborted() > 0;
+    /** Returns whether aborted records, or the headers or byte order marks of joined files, are left out. */
+    public boolean isFiltered() {
+        return firstPass.badRows().aborted() > 0 || firstPass.badRows().isJoined;
     }
 
     /** Reads the checked bytes again, and gives each record to the action. */

@@ -120,12 +120,12 @@ public final class InputOptions implements Cloneable {
     /** Whether the time was typed on a command line, and is not from a file. */
     boolean isTyped;
 
-    /** Among so many first records, aborted ones stay. Release 0.9.0 or an earlier one has loaded them. */
-    long loadedWithAborted;
+    /** Among so many first records, aborted ones and repeated headers stay. An earlier release has loaded them. */
+    long loadedUnfiltered;
 
-    public InputOptions withAbortedAmongFirst(long records) {
+    public InputOptions withUnfiltered(long records) {
         InputOptions copy = copy();
-        copy.loadedWithAborted = records;
+        copy.loadedUnfiltered = records;
         return copy;
     }
 

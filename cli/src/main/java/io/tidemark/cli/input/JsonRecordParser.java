@@ -39,7 +39,7 @@ final class JsonRecordParser implements RecordParser {
     private final TimeAndKeyFields fields;
     private final Optional<SchemaStep> schemas;
     private final BadRows badRows;
-    private final long loadedWithAborted;
+    private final long loadedUnfiltered;
     private boolean hasExports;
     private long goodRecords;
     private long keptAborted;
@@ -50,12 +50,12 @@ final class JsonRecordParser implements RecordParser {
             TimeAndKeyFields fields,
             Optional<SchemaStep> schemas,
             BadRows badRows,
-            long loadedWithAborted) {
+            long loadedUnfiltered) {
         this.format = format;
         this.arrayField = arrayField;
         this.fields = fields;
         this.schemas = schemas;
-        this.loadedWithAborted = loadedWithAborted;
+        this.loadedUnfiltered = loadedUnfiltered;
         this.badRows = badRows;
     }
 
@@ -82,6 +82,7 @@ final class JsonRecordParser implements RecordParser {
         BufferedReader lines = new BufferedReader(text);
         long number = 0;
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            line = badRows.unmarked(line);
             number++;
             text.beginRecord(number + 1);
             if (!line.isBlank()) {
@@ -174,7 +175,7 @@ final class JsonRecordParser implements RecordParser {
             boolean isExport = fields.acceptsExports() && ExportedRecord.isOne(values);
             hasExports |= isExport;
             if (isExport && ExportedRecord.isAborted(values)) {
-                if (goodRecords >= loadedWithAborted) {
+                if (goodRecords >= loadedUnfiltered) {
                     badRows.addAborted(line);
                     return Optional.empty();
                 }
@@ -230,6 +231,9 @@ final class JsonRecordParser implements RecordParser {
     private static BadRow invalid(long line, JsonProcessingException problem) {
         String reason =
                 problem.getOriginalMessage().replaceAll("(?s)[:(] ?(was expecting|expected|start marker).*", "");
+        if (reason.contains("0xfeff")) {
+            return new BadRow(line, "a byte order mark shows that files were joined. Load them one by one.", false);
+        }
         return new BadRow(
                 line,
                 "this is not valid JSON: " + InputException.quote(reason.strip())

@@ -75,6 +75,7 @@ final class LogParser implements RecordParser {
         BufferedReader lines = new BufferedReader(text);
         long number = 0;
         for (String next = lines.readLine(); next != null; next = lines.readLine()) {
+            next = badRows.unmarked(next);
             String line = LinePlaces.visible(next, options);
             number++;
             endsInsideTime = starts.endsInsideTime(line);

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
@@ -31,19 +34,29 @@ final class TableParser implements RecordParser {
     private final TimeSpellings spellings;
     private final TimeAndKeyFields fields;
     private final BadRows badRows;
+    private final long loadedUnfiltered;
+
+    /** The header and the rows above it. Each file that was joined to this one repeats them. */
+    private final Set<List<String>> topRows = new HashSet<>();
+
+    private final Set<String> topFields = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private List<String> names;
     private boolean hasRecords;
+    private long goodRecords;
+    private long repeatedRows;
     private int titleRows;
     private long headerLine;
     private long emptyRows;
 
     TableParser(
-            TableShape shape, List<String> columns, TimeSpellings spellings, TimeAndKeyFields fields, BadRows badRows) {
+            TableShape shape, InputOptions options, TimeSpellings spellings, TimeAndKeyFields fields, BadRows badRows) {
         this.shape = shape;
         this.spellings = spellings;
         this.fields = fields;
         this.badRows = badRows;
-        this.names = checkedNames(columns, "--columns has");
+        this.names = checkedNames(options.columns, "--columns has");
+        this.loadedUnfiltered = options.loadedUnfiltered;
+        noteTopRow(names);
     }
 
     @Override
@@ -80,21 +93,60 @@ final class TableParser implements RecordParser {
     }
 
     private Optional<InputRecord> take(long line, CSVRecord row) {
-        if (row.stream().allMatch(String::isBlank)) {
+        if (row.get(0).isBlank() && row.stream().allMatch(String::isBlank)) {
             emptyRows++;
         } else if (names.isEmpty()) {
             takeTitleOrHeader(line, row);
+            noteTopRow(bare(row));
         } else if (!hasRecords && isHeaderBesideColumns(row)) {
             titleRows++;
+            noteTopRow(row.get(0).startsWith("#") ? names : bare(row));
+        } else if (goodRecords >= loadedUnfiltered && repeatsTopRow(line, row)) {
+            badRows.isJoined = true;
+            repeatedRows++;
+            if (names.size() == 1) {
+                badRows.add(new BadRow(line, "the row repeats the header. If it is a value, rename the column."));
+            }
         } else {
             hasRecords = true;
             try {
-                return Optional.of(record(line, row));
+                InputRecord record = record(line, row);
+                goodRecords++;
+                return Optional.of(record);
             } catch (BadRow e) {
                 badRows.add(e);
             }
         }
         return Optional.empty();
+    }
+
+    /** Throws if the row begins another table: it has a byte order mark, or most of its fields are names of columns. */
+    private boolean repeatsTopRow(long line, CSVRecord row) {
+        boolean hasMark = row.get(0).startsWith("\uFEFF");
+        if (!hasMark && !topFields.contains(row.get(0).strip()) && !topFields.contains(row.get(row.size() - 1))) {
+            return false;
+        }
+        if (topRows.contains(bare(row))) {
+            return true;
+        }
+        Stream<String> known = bare(row).stream().filter(field -> !field.isEmpty() && topFields.contains(field));
+        if (hasMark || known.distinct().count() > Math.max(1, row.size() / 2)) {
+            String sign = hasMark ? "a byte order mark and another first row" : "another header";
+            throw new InputException(line, "another file begins here, with " + sign + ". Load the files one by one.");
+        }
+        return false;
+    }
+
+    /** After a byte order mark, the parser takes quotes for text. */
+    private static List<String> bare(CSVRecord row) {
+        return row.stream()
+                .map(field -> (field.startsWith("\uFEFF") ? field.replaceAll("\uFEFF+\"?|\"$", "") : field).strip())
+                .toList();
+    }
+
+    private void noteTopRow(List<String> row) {
+        topRows.add(row);
+        topFields.addAll(row);
     }
 
     private void takeTitleOrHeader(long line, CSVRecord row) {
@@ -153,13 +205,19 @@ final class TableParser implements RecordParser {
     }
 
     private static String json(Map<String, String> values) {
-        StringBuilder json = new StringBuilder("{");
-        values.forEach((name, value) -> {
-            JsonStringEncoder.getInstance().quoteAsString(name, json.append(json.length() == 1 ? "\"" : ",\""));
-            JsonStringEncoder.getInstance().quoteAsString(value, json.append("\":\""));
-            json.append('"');
-        });
-        return json.append('}').toString();
+        StringJoiner json = new StringJoiner(",", "{", "}");
+        values.forEach((name, value) -> json.add('"' + escaped(name) + "\":\"" + escaped(value) + '"'));
+        return json.toString();
+    }
+
+    /** The library copies each character alone, and most texts need no change. */
+    private static String escaped(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) == '"' || text.charAt(i) == '\\') {
+                return new String(JsonStringEncoder.getInstance().quoteAsString(text));
+            }
+        }
+        return text;
     }
 
     @Override
@@ -168,6 +226,7 @@ final class TableParser implements RecordParser {
         String separator = shape.syntax().getDelimiterString();
         notes.add("separator " + (separator.equals("\t") ? "tab" : InputException.quote(separator)));
         RecordParser.noteCount(notes, "skipped rows above the header", titleRows);
+        RecordParser.noteCount(notes, "skipped rows that repeat the header", repeatedRows);
         RecordParser.noteCount(notes, "skipped empty rows", emptyRows);
         return notes;
     }

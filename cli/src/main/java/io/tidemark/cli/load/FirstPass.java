@@ -151,16 +151,16 @@ record FirstPass(
             checked = Comparison.furtherLoaded(
                     checked, history, () -> with(earlier).checkDated(file, size, isLineEnd));
         }
-        return checked.content().leavesOutAborted() ? withLoadedAborted(checked, size, isLineEnd) : checked;
+        return checked.content().isFiltered() ? withLoadedUnfiltered(checked, size, isLineEnd) : checked;
     }
 
     /**
-     * Up to release 0.9.0, a load wrote the aborted records of an export too, so its notes know the file only with them.
-     * They stay as far as that load has come. Later ones are left out.
+     * Up to release 0.9.0, a load wrote the aborted records of an export too, and up to 0.11.0 the headers and marks of
+     * joined files. Its notes know the file only with them, so they stay as far as that load has come.
      */
-    private CheckedFile withLoadedAborted(CheckedFile usual, long size, boolean isLineEnd) {
+    private CheckedFile withLoadedUnfiltered(CheckedFile usual, long size, boolean isLineEnd) {
         LongFunction<CheckedFile> reading =
-                records -> with(options.withAbortedAmongFirst(records)).checkDated(usual.source(), size, isLineEnd);
+                records -> with(options.withUnfiltered(records)).checkDated(usual.source(), size, isLineEnd);
         return history.isEmpty()
                 ? usual
                 : Comparison.furtherLoaded(

@@ -77,10 +77,7 @@ record Report(PrintWriter out, PrintWriter err) {
         String prefix = namesFile ? SourceFile.label(file.source().path()) + ": " : "";
         long records = file.hashes().count();
         print(prefix + "Wrote " + count(written) + " to " + topic + "."
-                + (written >= records
-                        ? ""
-                        : " Already loaded: " + count(records - written)
-                                + ". A load does not write deleted or lost records again."));
+                + (written >= records ? "" : " Already loaded: " + count(records - written) + "."));
     }
 
     /** Says that a record has grown after it was loaded. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.record.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -274,6 +276,20 @@ class InputFileTest {
     void quotesInATsvFileAreText() throws IOException {
         assertThat(records(check(write("a.tsv", "2024-03-09\t\"a\n"), "--columns=t,v")))
                 .containsExactly("2024-03-09T00:00:00Z - {\"t\":\"2024-03-09\",\"v\":\"\\\"a\"}");
+    }
+
+    @Test
+    void eachCharacterOfAFieldIsEscapedAsJacksonDoes() throws IOException {
+        List<String> values = IntStream.range(1, 300)
+                .mapToObj(code -> "x" + (char) code + "x")
+                .toList();
+        // A file with so many control characters near its start would not be text.
+        StringBuilder table = new StringBuilder("a,b\n" + "1,2\n".repeat(100_000));
+        values.forEach(value -> table.append("1,\"" + value.replace("\"", "\"\"") + "\"\n"));
+
+        assertThat(records(check(write("a.csv", table.toString()), "--time=now"))
+                        .subList(100_000, 100_299))
+                .zipSatisfy(values, (record, value) -> assertThat(record).endsWith(":" + new TextNode(value) + "}"));
     }
 
     @Test

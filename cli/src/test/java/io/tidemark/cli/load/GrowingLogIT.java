@@ -528,6 +528,29 @@ class GrowingLogIT {
     }
 
     @Test
+    void joinedTableKeepsOnlyTheHeadersThatAnEarlierReleaseHasStored() {
+        rig.append("all.csv", "\uFEFFa,b\n1,1\n\uFEFFa,b\n2,2\n");
+        rig.loadAsEarlierReleases("all.csv", "--time=now");
+        rig.append("all.csv", "\uFEFFa,b\n3,3\n");
+
+        assertThat(rig.load("all.csv", "--time=now", "--equal-rows=loaded").out())
+                .contains("Wrote 1 record");
+        assertThat(rig.load("all.csv", "--time=now", "--equal-rows=loaded").out())
+                .contains("Wrote 0 records");
+        assertThat(rig.values()).hasSize(4).endsWith("{\"a\":\"3\",\"b\":\"3\"}");
+    }
+
+    @Test
+    void logWithMarksThatAnEarlierReleaseHasStoredIsNotWrittenAgain() {
+        rig.append(LOG, text(1, 1) + "\uFEFF" + text(2, 3));
+        rig.loadAsEarlierReleases(LOG);
+        rig.append(LOG, text(4, 4));
+
+        assertThat(rig.load(LOG).out()).contains("Wrote 1 record");
+        assertThat(String.join("\n", rig.values()) + "\n").isEqualTo(text(1, 1) + "\uFEFF" + text(2, 4));
+    }
+
+    @Test
     void standardInputIsContinuedLikeAFile() {
         assertThat(withInput(text(1, 2), () -> rig.load("-")).out()).contains("standard input: log", "Wrote 2");
         assertThat(withInput(text(1, 3).strip(), () -> rig.load("-")).out()).contains("Wrote 1 record");

@@ -60,9 +60,7 @@ class LoadCommandIT {
                         "Created",
                         "Wrote 5,000 records to packages.")
                 .doesNotContain("future");
-        assertThat(second.out())
-                .contains(
-                        "Wrote 0 records to packages. Already loaded: 5,000 records. A load does not write deleted or lost records again.");
+        assertThat(second.out()).endsWith("Wrote 0 records to packages. Already loaded: 5,000 records.\n");
         assertThat(values("packages", 0)).isEqualTo(Files.readAllLines(sample));
         assertThat(TargetTopic.find(api, "packages").orElseThrow().number("retention.ms"))
                 .isEqualTo(-1);

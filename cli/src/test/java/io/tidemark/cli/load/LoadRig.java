@@ -134,10 +134,10 @@ final class LoadRig {
         return run(server.toString(), pause -> true, arguments);
     }
 
-    /** Loads a log with the records that release 0.5.0 makes of its JSON objects, or an export with its aborted records. */
-    void loadAsEarlierReleases(String name) {
+    /** Loads a log as release 0.5.0 reads its JSON objects, an export with its aborted records, or joined files unchanged. */
+    void loadAsEarlierReleases(String... arguments) {
         isEarlierRelease = true;
-        assertThat(load(name).status()).isZero();
+        assertThat(load(arguments).status()).isZero();
         isEarlierRelease = false;
     }
 
@@ -227,7 +227,7 @@ final class LoadRig {
                                                 : path(word).toString()))
                         .toArray(String[]::new));
         if (isEarlierRelease) {
-            command.input = command.input.asEarlierReleases().get(0).withAbortedAmongFirst(Long.MAX_VALUE);
+            command.input = command.input.asEarlierReleases().get(0).withUnfiltered(Long.MAX_VALUE);
         }
         try {
             return new CommandResult(command.call(), out.toString(), err.toString());

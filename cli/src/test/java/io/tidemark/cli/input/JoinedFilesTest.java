@@ -1,0 +1,103 @@
+package io.tidemark.cli.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests files that {@code cat} has made of several. */
+class JoinedFilesTest {
+    private static final String MARK = "\uFEFF";
+    private static final String ROW = "2024-03-09T08:15:00Z,1\n";
+    private static final String OBJECT = "{\"time\":\"2024-03-09T08:15:00Z\"}";
+
+    @TempDir
+    Path directory;
+
+    static Stream<Arguments> parts() {
+        return Stream.of(
+                Arguments.of("a.csv", "time,id\n" + ROW, ""),
+                Arguments.of("a.csv", "time,id\n" + ROW, "--time=now"),
+                Arguments.of("a.csv", "time,id\n" + ROW, "--time=now --skip-bad"),
+                Arguments.of("a.csv", "time,id\n" + ROW, "--time=now --columns=time,id"),
+                Arguments.of("a.csv", "time\n" + ROW, "--time=now --columns=time,id"),
+                Arguments.of("a.csv", "\"time\",\"id\"\r\n" + ROW.replace("\n", "\r\n"), "--time=now"),
+                Arguments.of("a.csv", " time ;id\r" + ROW.replace('\n', '\r').replace(',', ';'), "--time=now"),
+                Arguments.of("a.csv", "sep=,\nOrders,\ntime,id\n" + ROW, "--time=now"),
+                Arguments.of("a.tsv", ("time,id\n" + ROW).replace(',', '\t'), "--time=now"),
+                Arguments.of("a.jsonl", OBJECT + "\n", ""),
+                Arguments.of("a.jsonl", OBJECT + "\r", "--skip-bad"),
+                Arguments.of("a.log", "2024-03-09 08:15:00 started\n  at here\n", ""));
+    }
+
+    /** So many parts fill several buffers. */
+    @ParameterizedTest
+    @MethodSource("parts")
+    void joinedFileHasTheRecordsOfItsParts(String name, String part, String options) throws IOException {
+        List<String> one = records(name, part, options);
+        assertThat(one).hasSize(1);
+
+        for (String mark : List.of("", MARK)) {
+            assertThat(records(name, (mark + part).repeat(3_000), options))
+                    .hasSize(3_000)
+                    .containsOnly(one.get(0));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id,time\n", "time,id,note\n", "Time,ID\n", MARK + "sent,number\n", MARK + ROW})
+    void partWithAnotherHeaderIsRefusedAlsoWithSkipBad(String header) {
+        assertThatThrownBy(() -> records("a.csv", "time,id\n" + ROW + header + ROW, "--time=now --skip-bad"))
+                .hasMessageStartingWith("line 3: another file")
+                .hasMessageContaining("Load the files one by one");
+    }
+
+    @Test
+    void nameOfTheOnlyColumnIsNeitherStoredNorDroppedInSilence() {
+        assertThatThrownBy(() -> records("a.csv", "word\na\nword\n", "--time=now"))
+                .hasMessageStartingWith("line 3: the row repeats the header");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[" + OBJECT + "]", "[" + OBJECT + "]\n", OBJECT + "\n" + OBJECT})
+    void markInsideJsonIsNamed(String part) {
+        assertThatThrownBy(() -> records("a.json", (MARK + part).repeat(2), ""))
+                .hasMessageContaining("byte order mark");
+    }
+
+    @Test
+    void markInsideAValueAndOneFieldLikeItsNameStay() throws IOException {
+        assertThat(records("a.csv", "a,b\nx" + MARK + ",b\n", "--time=now"))
+                .containsExactly(Samples.NOW.toEpochMilli() + " {\"a\":\"x" + MARK + "\",\"b\":\"b\"}");
+        assertThat(records("a.csv", "a,b\ny,\"1\n" + MARK + "2\"\n", "--time=now"))
+                .containsExactly(Samples.NOW.toEpochMilli() + " {\"a\":\"y\",\"b\":\"1\\n" + MARK + "2\"}");
+    }
+
+    private List<String> records(String name, String content, String options) throws IOException {
+        List<String> records = new ArrayList<>();
+        InputFile.check(
+                        InputFileTest.bytes(Files.writeString(directory.resolve(name), content)),
+                        Samples.options(options.isEmpty() ? List.of() : List.of(options.split(" "))),
+                        Clock.fixed(Samples.NOW, ZoneOffset.UTC),
+                        Optional.empty(),
+                        Optional.empty(),
+                        record -> {})
+                .read(input -> records.add(
+                        input.record().timestampMs() + " " + input.value().utf8()));
+        return records;
+    }
+}
