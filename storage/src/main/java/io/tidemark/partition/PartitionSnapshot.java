@@ -113,7 +113,7 @@ public final class PartitionSnapshot {
 
     /**
      * Returns a lazy iterator over the locations of the stored batches. It starts at the batch that contains
-     * {@code offset}. Use {@link #load} to read the batches themselves.
+     * {@code offset}. Use {@link #read} to read the batches themselves.
      */
     public Iterator<BatchByteRange> batchRangesFrom(long offset) {
         return ranges(LogIterator.of(items, partition, head, offset), offset);
@@ -260,7 +260,7 @@ public final class PartitionSnapshot {
         return loader.objects();
     }
 
-    /** Returns whether {@link #load} reads this range from a remote table. */
+    /** Returns whether {@link #read} takes this range from a remote table. */
     public boolean needsTable(BatchByteRange range) {
         return loader.needsTable(range);
     }
@@ -275,7 +275,7 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Works like {@link #load} for several {@link BatchByteRange}s. Reads them into a buffer, one after the other.
+     * Reads the batches of the ranges into a buffer, one after the other.
      * Adjacent byte ranges of an object share one request.
      */
     public List<StoredBatch> loadAll(List<BatchByteRange> ranges, ByteBuffer target) {

@@ -70,7 +70,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.junit.jupiter.api.Test;
@@ -224,11 +223,13 @@ final class LogSwitchTest {
         new AccessStore(old.env.items()).putUser("ann", credential(1));
         RestorableLog restored = old.restoreAs("restored");
         old.append(10, "k2");
-        List<Supplier<?>> late = new ArrayList<>();
+        List<Runnable> late = new ArrayList<>();
         Predicate<StoreCall> isItemWrite = call -> call.isWrite() && !call.isForObjects();
         FaultInjector calls = new FaultInjector()
                 .lose(isItemWrite, write, FaultInjector.Loss.LATE)
-                .delayWith(late::add);
+                .delayWith(call -> late.add(() -> {
+                    Object unused = call.get();
+                }));
         try {
             restored.switchFrom(Optional.of(old), calls);
         } catch (StoreUnavailableException | IllegalStateException expected) {
@@ -242,7 +243,7 @@ final class LogSwitchTest {
         users.putUser("ann", credential(2));
         long producer = newProducer(restored);
 
-        late.forEach(Supplier::get);
+        late.forEach(Runnable::run);
 
         StoreCall lost = calls.calls().stream().filter(isItemWrite).toList().get(write - 1);
         String which = "write " + write + ": " + lost;
@@ -262,7 +263,7 @@ final class LogSwitchTest {
         old.switchFrom(Optional.of(restored));
         // The put of this mark has no condition that going back could make false.
         if (!lost.isFor(UnfinishedCopy.KEY)) {
-            late.forEach(Supplier::get);
+            late.forEach(Runnable::run);
         }
         assertThat(restored.tryAppend(restored.process())).as(which).isEmpty();
         assertThat(old.tryAppend(old.process())).as(which).isPresent();

@@ -122,16 +122,17 @@ public final class BinaryPage {
     }
 
     private String text(int length) {
-        String text = new String(rest.array(), rest.position(), length, StandardCharsets.UTF_8);
+        String text = new String(rest.array(), rest.arrayOffset() + rest.position(), length, StandardCharsets.UTF_8);
         rest.position(rest.position() + length);
         return text;
     }
 
     private Payload bytes(int start, int length) {
         rest.position(start + length);
+        int from = rest.arrayOffset() + start;
         return Payload.of(
                 isRaw
-                        ? ByteBuffer.wrap(rest.array(), start, length)
-                        : ByteBuffer.wrap(Arrays.copyOfRange(rest.array(), start, start + length)));
+                        ? ByteBuffer.wrap(rest.array(), from, length)
+                        : ByteBuffer.wrap(Arrays.copyOfRange(rest.array(), from, from + length)));
     }
 }
