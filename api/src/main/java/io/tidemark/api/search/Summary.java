@@ -158,7 +158,7 @@ public final class Summary implements RecordFilter, AutoCloseable {
             Arrays.fill(group.totals, Total.NONE);
             sizeBytes += bytesOf(Arrays.asList(key))
                     + GROUP_BYTES
-                    + PART_BYTES * (numbers.size() + (lasts.isEmpty() ? 0 : 1));
+                    + (long) PART_BYTES * (numbers.size() + (lasts.isEmpty() ? 0 : 1));
         }
         for (int i = 0; i < numbers.size(); i++) {
             Total before = group.totals[i];

@@ -267,7 +267,7 @@ final class RecordPrinter {
             out.line(
                     part == null
                             ? Bytes.wrap(value.bytes())
-                            : Bytes.wrap(part.array()).slice(part.position(), part.remaining()));
+                            : Bytes.wrap(part.array()).slice(part.arrayOffset() + part.position(), part.remaining()));
         }
     }
 

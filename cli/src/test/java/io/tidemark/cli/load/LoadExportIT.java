@@ -260,7 +260,7 @@ final class LoadExportIT {
         List<String> all = new ArrayList<>();
         for (String night : List.of("a", "ab", "ab", "a", "aabcd", "aabcd", "aa", "ba", "cb", "b", "aabcda")) {
             target.overwrite(FILE, "");
-            for (String value : night.split("")) {
+            for (String value : night.chars().mapToObj(Character::toString).toList()) {
                 target.append(FILE, exported(100 + all.size(), 5, value));
                 all.add(value);
             }
