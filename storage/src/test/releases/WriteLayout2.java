@@ -1,7 +1,7 @@
 import io.tidemark.Tidemark;
 import io.tidemark.delivery.SubscriptionRequest;
-import io.tidemark.migration.release.JavaApi;
-import io.tidemark.migration.release.SampleWriter;
+import io.tidemark.ops.migration.release.JavaApi;
+import io.tidemark.ops.migration.release.SampleWriter;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;

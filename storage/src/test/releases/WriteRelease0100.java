@@ -1,6 +1,6 @@
 import io.tidemark.Tidemark;
-import io.tidemark.migration.release.JavaApi;
-import io.tidemark.migration.release.SampleWriter;
+import io.tidemark.ops.migration.release.JavaApi;
+import io.tidemark.ops.migration.release.SampleWriter;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;

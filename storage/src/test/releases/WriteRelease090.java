@@ -1,8 +1,8 @@
 import io.tidemark.Tidemark;
 import io.tidemark.copy.LogCopy;
 import io.tidemark.delivery.SubscriptionRequest;
-import io.tidemark.migration.release.JavaApi;
-import io.tidemark.migration.release.SampleWriter;
+import io.tidemark.ops.migration.release.JavaApi;
+import io.tidemark.ops.migration.release.SampleWriter;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;

@@ -18,7 +18,7 @@ if [ -e "$archive" ]; then
   echo "$name.zip exists. A sample must never change after its release." >&2
   exit 1
 fi
-shared=$here/../java/io/tidemark/migration/release
+shared=$here/../java/io/tidemark/ops/migration/release
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

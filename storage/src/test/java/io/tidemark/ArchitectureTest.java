@@ -28,16 +28,18 @@ class ArchitectureTest {
     private static final String ROOT = "io.tidemark";
 
     private static final List<String> LOG =
-            packages("concurrent record topic producer subject group store layout partition"
-                    + " keyindex transaction pacing produce log subscription admin table sweep compaction maintenance");
+            packages("concurrent record topic producer registry.subject queue.group store layout partition"
+                    + " partition.keyindex transaction produce.pacing produce log delivery.subscription admin table"
+                    + " sweep maintenance.compaction maintenance");
     private static final List<String> ADAPTERS = packages("store.aws store.embedded store.metered");
     private static final List<String> BUILT_ON_THE_LOG =
-            packages("range cluster cost access registry delivery queue queuefunction");
-    private static final List<String> TOOLS_OF_OPERATORS = packages("migration audit copy repair");
+            packages("range cluster cluster.cost cluster.access registry delivery queue queue.function");
+    private static final List<String> TOOLS_OF_OPERATORS = packages("ops.migration ops.audit ops.copy ops.repair");
 
     /**
      * Each package may use only the packages that are before it in this list, so the log uses no other tier. The root
-     * package may use all of them. No package may use the root package or an adapter.
+     * package may use all of them. No package may use the root package or an adapter. A name does not include the
+     * subpackages: each has its own place, which can be in another tier.
      */
     private static final List<String> ORDER = Stream.of(LOG, BUILT_ON_THE_LOG, TOOLS_OF_OPERATORS)
             .flatMap(List::stream)
@@ -179,7 +181,11 @@ class ArchitectureTest {
                 "package io.tidemark.record; public class R { org.apache.kafka.any.K k; }",
                 "package io.tidemark.store; public interface P { io.tidemark.record.R r(); }",
                 "package io.tidemark.store.aws; class A { io.tidemark.store.P p; software.amazon.any.S s; }",
-                "package io.tidemark.log; public class L { io.tidemark.store.P p; }",
+                "package io.tidemark.queue.group; public class G {}",
+                "package io.tidemark.log; public class L { io.tidemark.store.P p; io.tidemark.queue.group.G g; }",
+                "package io.tidemark.queue; public class Q { io.tidemark.queue.group.G g; io.tidemark.log.L l; }",
+                "package io.tidemark.queue.function; class C { io.tidemark.queue.Q q; }",
+                "package io.tidemark.cluster.access; class U { org.apache.kafka.any.K k; }",
                 "package io.tidemark; class F { io.tidemark.log.L l; Object o = java.time.Instant.now("
                         + "java.time.Clock.fixed(java.time.Instant.EPOCH, java.time.ZoneOffset.UTC)); }"));
         assertThat(rules()).noneMatch(rule -> rule.evaluate(allowed).hasViolation());
@@ -187,10 +193,16 @@ class ArchitectureTest {
 
     static List<List<String>> violations() {
         return List.of(
-                List.of("package io.tidemark.audit; public class A {}", use("log", "io.tidemark.audit.A")),
+                List.of("package io.tidemark.ops.audit; public class A {}", use("log", "io.tidemark.ops.audit.A")),
                 List.of("package io.tidemark.queue; public class Q {}", use("maintenance", "io.tidemark.queue.Q")),
+                List.of("package io.tidemark.queue; public class Q {}", use("queue.group", "io.tidemark.queue.Q")),
+                List.of("package io.tidemark.log; public class L {}", use("queue.group", "io.tidemark.log.L")),
+                List.of(
+                        "package io.tidemark.queue.function; public class C {}",
+                        use("queue", "io.tidemark.queue.function.C")),
+                List.of("package org.apache.kafka.any; public class K {}", use("cluster", "org.apache.kafka.any.K")),
                 List.of("package io.tidemark.range; public class R {}", use("sweep", "io.tidemark.range.R")),
-                List.of("package io.tidemark; public class F {}", use("audit", "io.tidemark.F")),
+                List.of("package io.tidemark; public class F {}", use("ops.audit", "io.tidemark.F")),
                 List.of("package io.tidemark.store.aws; public class S {}", use("log", "io.tidemark.store.aws.S")),
                 List.of(
                         "package io.tidemark.store.embedded; public class E {}",
@@ -228,7 +240,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(ROOT + "..")
                 .and()
-                .resideOutsideOfPackages(ROOT + ".record", ROOT + ".access")
+                .resideOutsideOfPackages(ROOT + ".record", ROOT + ".cluster.access")
                 .and()
                 .haveNameNotMatching(ROOT + "\\.layout\\.(User|Acl)Item")
                 .should()

@@ -2,7 +2,7 @@ package io.tidemark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.group.GroupConfigKey;
+import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKey.Effect;

@@ -2,11 +2,11 @@ package io.tidemark.benchmarks;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.avro.AvroSchema;
 import io.tidemark.schemas.record.Decoded;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.record.RecordPart;
-import io.tidemark.subject.SchemaType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.tidemark.benchmarks;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.copy.LogCopy;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.ops.copy.LogCopy;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;

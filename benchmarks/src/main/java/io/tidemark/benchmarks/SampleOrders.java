@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.Tidemark;
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.SchemaType;
+import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.record.RecordEncoder;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.schemas.registry.RegisteredSchema;
@@ -11,8 +13,6 @@ import io.tidemark.schemas.registry.SchemaDefinition;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.subject.SchemaType;
-import io.tidemark.subject.Subject;
 import io.tidemark.topic.TopicName;
 import java.security.SecureRandom;
 import java.time.Clock;

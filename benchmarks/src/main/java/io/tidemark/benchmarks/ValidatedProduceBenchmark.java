@@ -5,7 +5,7 @@ import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
-import io.tidemark.subject.SchemaType;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;

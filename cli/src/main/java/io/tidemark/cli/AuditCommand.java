@@ -1,11 +1,11 @@
 package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
-import io.tidemark.audit.AuditReport;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.cli.input.DurationConverter;
 import io.tidemark.cli.storage.StorageOptions;
+import io.tidemark.ops.audit.AuditReport;
+import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;

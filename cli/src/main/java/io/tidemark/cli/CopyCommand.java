@@ -5,7 +5,7 @@ import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.cli.storage.TargetOptions;
-import io.tidemark.copy.LogCopy;
+import io.tidemark.ops.copy.LogCopy;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;

@@ -1,16 +1,16 @@
 package io.tidemark.cli;
 
 import io.tidemark.Tidemark;
-import io.tidemark.audit.AuditReport;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.migration.Migration;
-import io.tidemark.repair.LogRepair;
-import io.tidemark.repair.RepairPlan;
+import io.tidemark.ops.audit.AuditReport;
+import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.migration.Migration;
+import io.tidemark.ops.repair.LogRepair;
+import io.tidemark.ops.repair.RepairPlan;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.StartupException;
 import io.tidemark.store.ItemStore;

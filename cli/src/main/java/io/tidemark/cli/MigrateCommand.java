@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.cli.storage.StorageOptions;
-import io.tidemark.migration.Migration;
+import io.tidemark.ops.migration.Migration;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;

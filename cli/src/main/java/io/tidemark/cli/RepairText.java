@@ -1,7 +1,7 @@
 package io.tidemark.cli;
 
-import io.tidemark.repair.LogRepair;
-import io.tidemark.repair.RepairPlan;
+import io.tidemark.ops.repair.LogRepair;
+import io.tidemark.ops.repair.RepairPlan;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;

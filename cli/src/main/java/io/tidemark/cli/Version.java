@@ -1,6 +1,6 @@
 package io.tidemark.cli;
 
-import io.tidemark.migration.Migration;
+import io.tidemark.ops.migration.Migration;
 import io.tidemark.server.runtime.Release;
 import picocli.CommandLine.IVersionProvider;
 

@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.audit.AuditScope;
+import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.server.StorageBackend;
 import io.tidemark.topic.TopicName;
 import java.net.URI;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.layout.StoreLayout;
-import io.tidemark.migration.ReleasedSample;
+import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;

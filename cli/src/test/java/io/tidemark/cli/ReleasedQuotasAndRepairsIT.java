@@ -3,7 +3,7 @@ package io.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.migration.ReleasedSample;
+import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.server.LocalServer;
 import io.tidemark.server.ServerOptions;
 import io.tidemark.server.StartupException;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.access.AccessStore;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LocalServer;
 import io.tidemark.server.ServerOptions;

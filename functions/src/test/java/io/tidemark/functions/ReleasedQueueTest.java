@@ -12,7 +12,7 @@ import io.tidemark.api.search.EventFilter;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
-import io.tidemark.migration.ReleasedSample;
+import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TestEnvironment;

@@ -1,8 +1,8 @@
 package io.tidemark.lake;
 
 import static io.tidemark.lake.LakeFixture.ORDERS;
+import static io.tidemark.registry.subject.SchemaType.AVRO;
 import static io.tidemark.simulation.TestEnvironment.value;
-import static io.tidemark.subject.SchemaType.AVRO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.lake.Steps.Step;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.store.SilencedLogger;
-import io.tidemark.subject.SchemaType;
 import io.tidemark.topic.TableProgress;
 import io.tidemark.topic.TopicConfig;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
 import io.tidemark.record.Bytes;
-import io.tidemark.subject.SchemaType;
+import io.tidemark.registry.subject.SchemaType;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.migration.ReleasedSample;
-import io.tidemark.migration.release.SampleWriter;
+import io.tidemark.ops.migration.ReleasedSample;
+import io.tidemark.ops.migration.release.SampleWriter;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.tidemark.lake;
 
 import static io.tidemark.lake.LakeFixture.ORDERS;
-import static io.tidemark.subject.SchemaType.AVRO;
-import static io.tidemark.subject.SchemaType.JSON;
-import static io.tidemark.subject.SchemaType.PROTOBUF;
+import static io.tidemark.registry.subject.SchemaType.AVRO;
+import static io.tidemark.registry.subject.SchemaType.JSON;
+import static io.tidemark.registry.subject.SchemaType.PROTOBUF;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.subject.SchemaType;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
 import java.nio.file.Path;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.RegistrySettings;
+import io.tidemark.registry.subject.SchemaContent;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.schemas.format.ReferencedSchema;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
-import io.tidemark.subject.RegistrySettings;
-import io.tidemark.subject.SchemaContent;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;

@@ -2,14 +2,14 @@ package io.tidemark.server;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
-import io.tidemark.access.AccessStore;
 import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
-import io.tidemark.cost.SharedUsage;
+import io.tidemark.cluster.access.AccessStore;
+import io.tidemark.cluster.cost.SharedUsage;
 import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.record.RecordSchemas;

@@ -11,7 +11,7 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.queue.QueueName;
-import io.tidemark.queuefunction.QueueFunctionService;
+import io.tidemark.queue.function.QueueFunctionService;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.runtime.ServerEnvironment;

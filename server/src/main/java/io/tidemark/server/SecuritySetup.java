@@ -1,6 +1,6 @@
 package io.tidemark.server;
 
-import io.tidemark.access.AccessStore;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.access.Security;
 import io.tidemark.server.access.SecurityOptionException;

@@ -3,8 +3,8 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupConfigKey;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.TopicConfig;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.tidemark.group.GroupId;
 import io.tidemark.queue.QueueEvent;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import org.junit.jupiter.api.Test;

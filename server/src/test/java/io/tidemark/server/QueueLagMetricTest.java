@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.tidemark.group.GroupId;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.server.runtime.VirtualEnvironment;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.RawBatchBuilder;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.access.AccessStore;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.server.access.Admins;
 import io.tidemark.server.access.Scram;
 import io.tidemark.server.access.Security;

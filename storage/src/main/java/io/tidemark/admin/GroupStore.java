@@ -1,11 +1,11 @@
 package io.tidemark.admin;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.group.Group;
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupId;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.queue.group.Group;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ConflictRetry;

@@ -1,5 +1,6 @@
 package io.tidemark.admin;
 
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
@@ -16,7 +17,6 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;

@@ -2,6 +2,7 @@ package io.tidemark.delivery;
 
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.delivery.subscription.RedriveStore;
 import io.tidemark.log.ErasedKeys;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.produce.BatchAppendResult;
@@ -15,7 +16,6 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
-import io.tidemark.subscription.RedriveStore;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;

@@ -2,6 +2,7 @@ package io.tidemark.delivery;
 
 import static io.tidemark.delivery.SubscriptionCreator.refused;
 
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.Subscription.Settings;
@@ -15,7 +16,6 @@ import io.tidemark.range.TimeRangeService;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.Topic;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.tidemark.delivery;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.delivery.subscription.RedriveStore;
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
@@ -8,8 +10,6 @@ import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.subscription.RedriveStore;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;

@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.State;
@@ -8,7 +9,6 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;

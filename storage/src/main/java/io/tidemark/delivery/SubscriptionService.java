@@ -2,6 +2,8 @@ package io.tidemark.delivery;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.concurrent.JoinedTasks;
+import io.tidemark.delivery.subscription.RedriveStore;
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
@@ -25,8 +27,6 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.subscription.RedriveStore;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;

@@ -1,14 +1,14 @@
 package io.tidemark.layout;
 
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.SchemaReference;
+import io.tidemark.registry.subject.SchemaType;
+import io.tidemark.registry.subject.StoredSchema;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.SchemaReference;
-import io.tidemark.subject.SchemaType;
-import io.tidemark.subject.StoredSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

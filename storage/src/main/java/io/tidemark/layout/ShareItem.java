@@ -1,6 +1,6 @@
 package io.tidemark.layout;
 
-import io.tidemark.group.GroupId;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;

@@ -1,15 +1,15 @@
 package io.tidemark.layout;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.RegistrySettings;
+import io.tidemark.registry.subject.Subject;
+import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.subject.RegistrySettings;
-import io.tidemark.subject.Subject;
-import io.tidemark.subject.SubjectVersion;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.CompactionInput;
-import io.tidemark.compaction.CompactionOutcome;
-import io.tidemark.compaction.CompactionOutcome.Completed;
-import io.tidemark.compaction.CompactionOutcome.NotDue;
-import io.tidemark.compaction.CompactionOutcome.Overtaken;
-import io.tidemark.compaction.LogCompactor;
+import io.tidemark.maintenance.compaction.CompactionInput;
+import io.tidemark.maintenance.compaction.CompactionOutcome;
+import io.tidemark.maintenance.compaction.CompactionOutcome.Completed;
+import io.tidemark.maintenance.compaction.CompactionOutcome.NotDue;
+import io.tidemark.maintenance.compaction.CompactionOutcome.Overtaken;
+import io.tidemark.maintenance.compaction.LogCompactor;
 import java.time.Instant;
 import java.util.Optional;
 

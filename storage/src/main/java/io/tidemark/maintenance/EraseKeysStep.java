@@ -1,6 +1,5 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
@@ -10,6 +9,7 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PlacesCursor;
 import io.tidemark.layout.SwapItem;
+import io.tidemark.maintenance.compaction.SegmentSwapper;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogIterator;

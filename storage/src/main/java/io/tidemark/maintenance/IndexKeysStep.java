@@ -1,15 +1,15 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.keyindex.KeyFileReader;
-import io.tidemark.keyindex.KeyFileWriter;
-import io.tidemark.keyindex.SegmentKeys;
-import io.tidemark.keyindex.UnreadableKeyFileException;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogIterator;
+import io.tidemark.partition.keyindex.KeyFileReader;
+import io.tidemark.partition.keyindex.KeyFileWriter;
+import io.tidemark.partition.keyindex.SegmentKeys;
+import io.tidemark.partition.keyindex.UnreadableKeyFileException;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;

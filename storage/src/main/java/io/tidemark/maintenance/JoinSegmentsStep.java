@@ -1,9 +1,9 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
+import io.tidemark.maintenance.compaction.SegmentSwapper;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.SegmentsJoinedException;

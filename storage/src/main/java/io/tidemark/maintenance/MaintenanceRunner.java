@@ -1,12 +1,12 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.LogCompactor;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnfinishedCopy;
+import io.tidemark.maintenance.compaction.LogCompactor;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailKeyReader;
 import io.tidemark.partition.TailSealer;

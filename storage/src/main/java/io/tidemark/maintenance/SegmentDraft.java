@@ -1,11 +1,11 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.SegmentWriter;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.Span;
+import io.tidemark.maintenance.compaction.SegmentWriter;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.StoredBatch;

@@ -1,9 +1,9 @@
 package io.tidemark.produce;
 
 import io.tidemark.concurrent.HeapShare;
-import io.tidemark.pacing.FlushSchedule;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.produce.pacing.FlushSchedule;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;

@@ -1,7 +1,7 @@
 package io.tidemark.queue;
 
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupConfigKey;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.tidemark.queue;
 
-import io.tidemark.group.GroupId;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;

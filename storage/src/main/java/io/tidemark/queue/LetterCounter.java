@@ -2,12 +2,12 @@ package io.tidemark.queue;
 
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
-import io.tidemark.group.GroupId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionFetcher;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.Topic;

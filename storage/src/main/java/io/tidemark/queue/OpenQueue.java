@@ -1,12 +1,12 @@
 package io.tidemark.queue;
 
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupId;
-import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionOffsets;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupId;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;

@@ -1,14 +1,14 @@
 package io.tidemark.queue;
 
 import io.tidemark.admin.GroupStore;
-import io.tidemark.group.Group;
-import io.tidemark.group.QueueEntry;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.queue.ShareStore.Stored;
+import io.tidemark.queue.group.Group;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;

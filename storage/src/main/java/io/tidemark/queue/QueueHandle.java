@@ -1,12 +1,12 @@
 package io.tidemark.queue;
 
-import io.tidemark.group.GroupConfig;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.queue.PartitionReceiver.Outcome;
 import io.tidemark.queue.ShareStore.Stored;
+import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.range.PageLimits;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;

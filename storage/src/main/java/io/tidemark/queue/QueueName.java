@@ -1,6 +1,6 @@
 package io.tidemark.queue;
 
-import io.tidemark.group.GroupId;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.topic.TopicName;
 
 /** Names a queue: one group on one topic. */

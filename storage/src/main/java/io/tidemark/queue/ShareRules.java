@@ -1,7 +1,7 @@
 package io.tidemark.queue;
 
-import io.tidemark.group.GroupConfigKey;
 import io.tidemark.layout.Mark;
+import io.tidemark.queue.group.GroupConfigKey;
 
 /**
  * The configs that the states of records depend on.

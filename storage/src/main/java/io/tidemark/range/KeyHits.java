@@ -1,14 +1,14 @@
 package io.tidemark.range;
 
 import io.tidemark.concurrent.WorkMemory;
-import io.tidemark.keyindex.KeyFileReader;
-import io.tidemark.keyindex.UnreadableKeyFileException;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.keyindex.KeyFileReader;
+import io.tidemark.partition.keyindex.UnreadableKeyFileException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

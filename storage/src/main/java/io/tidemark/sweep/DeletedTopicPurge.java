@@ -1,7 +1,7 @@
 package io.tidemark.sweep;
 
 import io.tidemark.admin.GroupStore;
-import io.tidemark.group.Group;
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PendingTopicPurge;
@@ -10,6 +10,7 @@ import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.queue.group.Group;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -17,7 +18,6 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;

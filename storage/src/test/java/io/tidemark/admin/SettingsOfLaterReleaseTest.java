@@ -6,6 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.record.ResultOrError;
@@ -14,7 +15,6 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicConfigChange;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.record.BatchWriter;
@@ -20,7 +21,6 @@ import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicName;

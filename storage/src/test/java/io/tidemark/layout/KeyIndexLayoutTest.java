@@ -2,7 +2,7 @@ package io.tidemark.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.keyindex.KeyFileWriter;
+import io.tidemark.partition.keyindex.KeyFileWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KeyHashes;
 import io.tidemark.store.ObjectStore;

@@ -2,15 +2,15 @@ package io.tidemark.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.group.GroupId;
-import io.tidemark.group.QueueFunction;
-import io.tidemark.group.QueueFunction.Calls;
-import io.tidemark.group.QueueFunction.Failure;
-import io.tidemark.group.QueueFunction.Pause;
-import io.tidemark.group.QueueFunction.Redrive;
-import io.tidemark.group.QueueFunction.Runs;
-import io.tidemark.group.QueueFunction.Settings;
-import io.tidemark.group.QueueFunction.Stop;
+import io.tidemark.queue.group.GroupId;
+import io.tidemark.queue.group.QueueFunction;
+import io.tidemark.queue.group.QueueFunction.Calls;
+import io.tidemark.queue.group.QueueFunction.Failure;
+import io.tidemark.queue.group.QueueFunction.Pause;
+import io.tidemark.queue.group.QueueFunction.Redrive;
+import io.tidemark.queue.group.QueueFunction.Runs;
+import io.tidemark.queue.group.QueueFunction.Settings;
+import io.tidemark.queue.group.QueueFunction.Stop;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.TopicId;

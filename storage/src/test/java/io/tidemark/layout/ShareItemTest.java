@@ -3,8 +3,8 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.group.GroupId;
 import io.tidemark.layout.Mark.State;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemSize;

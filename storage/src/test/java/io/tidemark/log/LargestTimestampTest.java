@@ -8,9 +8,9 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
 import java.time.Duration;

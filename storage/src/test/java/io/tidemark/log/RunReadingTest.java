@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.audit.AuditFinding;
-import io.tidemark.audit.AuditRule;
-import io.tidemark.audit.AuditScope;
 import io.tidemark.layout.BatchReference.Run;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.RecordSummary;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.ops.audit.AuditFinding;
+import io.tidemark.ops.audit.AuditRule;
+import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.audit.AuditScope;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.ResultOrError;

@@ -3,8 +3,8 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.compaction.LogCompactor;
 import io.tidemark.layout.LogSegment;
+import io.tidemark.maintenance.compaction.LogCompactor;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;

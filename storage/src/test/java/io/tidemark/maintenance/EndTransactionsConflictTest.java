@@ -2,13 +2,13 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.audit.AuditRule;
-import io.tidemark.audit.AuditScope;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.ops.audit.AuditRule;
+import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;

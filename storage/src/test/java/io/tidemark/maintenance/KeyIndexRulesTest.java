@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.audit.AuditFinding;
-import io.tidemark.audit.AuditRule;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.ops.audit.AuditFinding;
+import io.tidemark.ops.audit.AuditRule;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TailSealer;

@@ -2,10 +2,10 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.compaction.LogCompactor;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.log.FetchedBatches;
+import io.tidemark.maintenance.compaction.LogCompactor;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.LogCompactor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
+import io.tidemark.maintenance.compaction.LogCompactor;
 import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.record.Bytes;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
-import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.SwapItem;
+import io.tidemark.maintenance.compaction.SegmentSwapper;
+import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;

@@ -3,10 +3,10 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.audit.AuditRule;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
+import io.tidemark.ops.audit.AuditRule;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.range.RangePage;

@@ -3,8 +3,8 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;

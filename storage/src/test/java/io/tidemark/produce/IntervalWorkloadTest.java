@@ -8,8 +8,8 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.pacing.EarlyFlushCause;
-import io.tidemark.pacing.SpeedProbe;
+import io.tidemark.produce.pacing.EarlyFlushCause;
+import io.tidemark.produce.pacing.SpeedProbe;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall.CallType;

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.CapturedLogMessages;
-import io.tidemark.pacing.ClientPace;
+import io.tidemark.produce.pacing.ClientPace;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector.Loss;

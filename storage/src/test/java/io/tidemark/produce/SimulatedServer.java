@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
-import io.tidemark.pacing.Sender;
+import io.tidemark.produce.pacing.Sender;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;

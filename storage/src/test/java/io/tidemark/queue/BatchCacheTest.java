@@ -13,9 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;

@@ -8,9 +8,9 @@ import static io.tidemark.queue.QueueTestLog.assertRefused;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.group.GroupId;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.queue.BatchService.Exchange;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;

@@ -14,7 +14,7 @@ import static io.tidemark.queue.QueueTestLog.say;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.group.QueueEntry;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;

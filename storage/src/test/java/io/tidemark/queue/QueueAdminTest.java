@@ -13,9 +13,9 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.admin.NewTopic;
-import io.tidemark.group.GroupId;
-import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.QueueBoard;
+import io.tidemark.queue.group.GroupId;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.KafkaError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
-import io.tidemark.group.QueueEntry;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;

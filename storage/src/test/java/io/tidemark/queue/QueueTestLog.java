@@ -4,12 +4,12 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.group.GroupId;
-import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.queue.group.GroupId;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.range.PageLimits;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;

@@ -10,8 +10,8 @@ import static io.tidemark.queue.QueueTestLog.say;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.QueueBoard;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.ItemKey;

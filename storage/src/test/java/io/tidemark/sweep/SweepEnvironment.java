@@ -3,14 +3,14 @@ package io.tidemark.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.audit.AuditReport;
-import io.tidemark.audit.AuditScope;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.ops.audit.AuditReport;
+import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;

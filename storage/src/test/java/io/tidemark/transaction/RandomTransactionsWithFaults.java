@@ -2,15 +2,15 @@ package io.tidemark.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.audit.AuditRule;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.ops.audit.AuditRule;
+import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerEpoch;

@@ -3,12 +3,12 @@ package io.tidemark.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.registry.subject.RegistrySettings.Policy;
 import io.tidemark.schemas.avro.AvroSchema;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.json.JsonSchemaDocument;
 import io.tidemark.schemas.protobuf.ProtobufSchema;
-import io.tidemark.subject.RegistrySettings.Policy;
 import java.util.List;
 
 /** Parses a schema, whose type the first byte names. The text that the registry would answer must be the same schema. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
-import io.tidemark.migration.ReleasedSample;
+import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.http.SecureHttpClient;
 import io.tidemark.store.aws.AwsSettings;

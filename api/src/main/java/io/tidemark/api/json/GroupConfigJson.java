@@ -2,9 +2,9 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.group.Group;
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupConfigKey;
+import io.tidemark.queue.group.Group;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupConfigKey;
 
 /** Writes the configs of a group. */
 public final class GroupConfigJson {

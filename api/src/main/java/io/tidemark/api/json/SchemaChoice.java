@@ -1,7 +1,7 @@
 package io.tidemark.api.json;
 
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.record.RecordPart;
-import io.tidemark.subject.SchemaType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

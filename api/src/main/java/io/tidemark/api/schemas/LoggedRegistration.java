@@ -4,11 +4,11 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.invocation.ChangeLog;
+import io.tidemark.registry.subject.Subject;
+import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.registry.Registrar;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.subject.Subject;
-import io.tidemark.subject.SubjectVersion;
 import java.util.function.Function;
 
 /** Logs a registration if it adds a version. Most do not: producers register the same schema again and again. */

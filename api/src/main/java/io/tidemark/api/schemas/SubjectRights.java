@@ -2,8 +2,8 @@ package io.tidemark.api.schemas;
 
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.PermissionChecker;
+import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.registry.SchemaDefinition;
-import io.tidemark.subject.Subject;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;

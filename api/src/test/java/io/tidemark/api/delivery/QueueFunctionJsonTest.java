@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.delivery.QueueFunctionJson.Sight;
-import io.tidemark.group.QueueFunction;
-import io.tidemark.group.QueueFunction.Failure;
-import io.tidemark.group.QueueFunction.Runs;
-import io.tidemark.group.QueueFunction.Settings;
+import io.tidemark.queue.group.QueueFunction;
+import io.tidemark.queue.group.QueueFunction.Failure;
+import io.tidemark.queue.group.QueueFunction.Runs;
+import io.tidemark.queue.group.QueueFunction.Settings;
 import org.junit.jupiter.api.Test;
 
 final class QueueFunctionJsonTest {

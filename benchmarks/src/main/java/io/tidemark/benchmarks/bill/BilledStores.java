@@ -1,6 +1,6 @@
 package io.tidemark.benchmarks.bill;
 
-import io.tidemark.cost.ItemsByCause;
+import io.tidemark.cluster.cost.ItemsByCause;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;

@@ -1,10 +1,10 @@
 package io.tidemark.cli.access;
 
-import io.tidemark.access.AccessStore;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.storage.StorageOptions;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;

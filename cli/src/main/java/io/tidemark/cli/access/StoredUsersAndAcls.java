@@ -1,6 +1,6 @@
 package io.tidemark.cli.access;
 
-import io.tidemark.access.AccessStore;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.server.access.Scram;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;

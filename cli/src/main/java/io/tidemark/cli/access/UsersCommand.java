@@ -1,13 +1,13 @@
 package io.tidemark.cli.access;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.tidemark.access.AccessValidation;
 import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.storage.StorageOptions;
+import io.tidemark.cluster.access.AccessValidation;
 import io.tidemark.server.access.Admins;
 import io.tidemark.topic.NearestName;
 import java.util.List;

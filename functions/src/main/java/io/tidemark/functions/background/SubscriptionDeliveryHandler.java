@@ -12,7 +12,7 @@ import io.tidemark.functions.delivery.StartDeliveryEvent;
 import io.tidemark.functions.invocation.LambdaCalls;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.queue.QueueName;
-import io.tidemark.queuefunction.QueueFunctionService;
+import io.tidemark.queue.function.QueueFunctionService;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.topic.SubscriptionAndPartition;
 import jakarta.inject.Inject;

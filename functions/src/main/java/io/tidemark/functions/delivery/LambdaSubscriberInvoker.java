@@ -7,7 +7,7 @@ import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.queuefunction.QueueFunctionService;
+import io.tidemark.queue.function.QueueFunctionService;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;

@@ -1,7 +1,7 @@
 package io.tidemark.functions.delivery;
 
-import io.tidemark.group.GroupId;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicName;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.tidemark.schemas.format;
 
 import io.tidemark.record.Bytes;
-import io.tidemark.subject.RegistrySettings;
-import io.tidemark.subject.SchemaType;
+import io.tidemark.registry.subject.RegistrySettings;
+import io.tidemark.registry.subject.SchemaType;
 
 /** A valid schema, with all that it refers to. Immutable. */
 public interface ParsedSchema {

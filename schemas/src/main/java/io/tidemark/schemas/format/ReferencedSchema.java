@@ -1,7 +1,7 @@
 package io.tidemark.schemas.format;
 
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.SchemaReference;
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.SchemaReference;
 
 /**
  * A schema that a parser needs for another one. In a list, each comes after those that it refers to.

@@ -1,8 +1,8 @@
 package io.tidemark.schemas.json;
 
+import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.schemas.format.Conflicts;
 import io.tidemark.schemas.format.SchemaPath;
-import io.tidemark.subject.RegistrySettings;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;

@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.RegistrySettings;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.Conflicts;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.schemas.format.ReferencedSchema;
 import io.tidemark.schemas.format.SchemaException;
-import io.tidemark.subject.RegistrySettings;
-import io.tidemark.subject.SchemaType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

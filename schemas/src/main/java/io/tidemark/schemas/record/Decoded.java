@@ -1,7 +1,7 @@
 package io.tidemark.schemas.record;
 
 import io.tidemark.record.Bytes;
-import io.tidemark.subject.SchemaType;
+import io.tidemark.registry.subject.SchemaType;
 import java.util.Optional;
 
 /**

@@ -3,7 +3,7 @@ package io.tidemark.schemas.record;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.subject.Subject;
+import io.tidemark.registry.subject.Subject;
 import io.tidemark.topic.TopicName;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.tidemark.schemas.registry;
 
+import io.tidemark.registry.subject.SchemaType;
+import io.tidemark.registry.subject.StoredSchema;
 import io.tidemark.schemas.format.ParsedSchema;
-import io.tidemark.subject.SchemaType;
-import io.tidemark.subject.StoredSchema;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;

@@ -1,14 +1,14 @@
 package io.tidemark.schemas.registry;
 
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.RegistrySettings;
+import io.tidemark.registry.subject.RegistrySettings.Mode;
+import io.tidemark.registry.subject.StoredSchema;
+import io.tidemark.registry.subject.Subject;
+import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.format.SchemaLimits;
-import io.tidemark.subject.RegistrySettings;
-import io.tidemark.subject.RegistrySettings.Mode;
-import io.tidemark.subject.StoredSchema;
-import io.tidemark.subject.Subject;
-import io.tidemark.subject.SubjectVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

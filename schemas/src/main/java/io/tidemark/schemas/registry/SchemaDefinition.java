@@ -1,10 +1,10 @@
 package io.tidemark.schemas.registry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.registry.subject.SchemaReference;
+import io.tidemark.registry.subject.SchemaType;
+import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.format.JsonText;
-import io.tidemark.subject.SchemaReference;
-import io.tidemark.subject.SchemaType;
-import io.tidemark.subject.Subject;
 import java.util.List;
 import java.util.Optional;
 

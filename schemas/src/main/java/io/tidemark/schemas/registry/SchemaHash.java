@@ -3,11 +3,11 @@ package io.tidemark.schemas.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.SchemaReference;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.ParsedSchema;
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.SchemaReference;
-import io.tidemark.subject.SchemaType;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,11 +1,11 @@
 package io.tidemark.schemas.registry;
 
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.StoredSchema;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.StoredSchema;
 import java.util.Optional;
 
 /** Gives schemas their ids. A crash or a lost reply leaves at most an id that nothing uses. Thread-safe. */

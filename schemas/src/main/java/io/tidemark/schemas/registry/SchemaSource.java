@@ -2,6 +2,8 @@ package io.tidemark.schemas.registry;
 
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.avro.AvroSchema;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.schemas.format.ReferencedSchema;
@@ -10,8 +12,6 @@ import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.schemas.json.JsonSchemaDocument;
 import io.tidemark.schemas.protobuf.ProtobufSchema;
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.SchemaType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

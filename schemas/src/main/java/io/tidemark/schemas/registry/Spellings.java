@@ -1,14 +1,14 @@
 package io.tidemark.schemas.registry;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.SchemaType;
+import io.tidemark.registry.subject.StoredSchema;
+import io.tidemark.registry.subject.Subject;
+import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.schemas.protobuf.ProtobufSchema;
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.SchemaType;
-import io.tidemark.subject.StoredSchema;
-import io.tidemark.subject.Subject;
-import io.tidemark.subject.SubjectVersion;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

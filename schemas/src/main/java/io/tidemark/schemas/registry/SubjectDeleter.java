@@ -1,10 +1,10 @@
 package io.tidemark.schemas.registry;
 
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.Subject;
+import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
-import io.tidemark.subject.Subject;
-import io.tidemark.subject.SubjectVersion;
 import java.util.List;
 import java.util.Optional;
 

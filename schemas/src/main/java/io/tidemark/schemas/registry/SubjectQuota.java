@@ -1,9 +1,9 @@
 package io.tidemark.schemas.registry;
 
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
-import io.tidemark.subject.Subject;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -2,13 +2,13 @@ package io.tidemark.schemas.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.Subject;
+import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.format.SchemaLimits;
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.Subject;
-import io.tidemark.subject.SubjectVersion;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

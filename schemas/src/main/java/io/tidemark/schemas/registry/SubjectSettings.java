@@ -1,11 +1,11 @@
 package io.tidemark.schemas.registry;
 
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.RegistrySettings;
+import io.tidemark.registry.subject.RegistrySettings.Mode;
+import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
-import io.tidemark.subject.RegistrySettings;
-import io.tidemark.subject.RegistrySettings.Mode;
-import io.tidemark.subject.Subject;
 import java.util.Optional;
 import java.util.function.Function;
 

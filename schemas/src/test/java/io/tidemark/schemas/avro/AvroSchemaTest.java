@@ -7,9 +7,9 @@ import static io.tidemark.schemas.SchemaAssertions.pick;
 import static io.tidemark.schemas.SchemaAssertions.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.store.SeededTestRunner;
-import io.tidemark.subject.RegistrySettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -11,10 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.record.Bytes;
+import io.tidemark.registry.subject.SchemaContent;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.ReferencedSchema;
 import io.tidemark.schemas.json.JsonSchemaDocument;
-import io.tidemark.subject.SchemaContent;
-import io.tidemark.subject.SchemaType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

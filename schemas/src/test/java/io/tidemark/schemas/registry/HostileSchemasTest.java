@@ -1,18 +1,18 @@
 package io.tidemark.schemas.registry;
 
+import static io.tidemark.registry.subject.SchemaType.AVRO;
+import static io.tidemark.registry.subject.SchemaType.JSON;
+import static io.tidemark.registry.subject.SchemaType.PROTOBUF;
 import static io.tidemark.schemas.SchemaAssertions.assertRefused;
 import static io.tidemark.schemas.SchemaAssertions.json;
-import static io.tidemark.subject.SchemaType.AVRO;
-import static io.tidemark.subject.SchemaType.JSON;
-import static io.tidemark.subject.SchemaType.PROTOBUF;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.tidemark.Exhaustive;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaLimits;
-import io.tidemark.subject.SchemaType;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.IntFunction;

@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.Subject;
+import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.run.ActorScheduler;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.subject.Subject;
-import io.tidemark.subject.SubjectVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

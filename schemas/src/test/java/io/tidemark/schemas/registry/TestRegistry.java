@@ -4,13 +4,13 @@ import static io.tidemark.schemas.SchemaAssertions.json;
 import static java.util.stream.Collectors.joining;
 
 import io.tidemark.registry.RegistryStore;
+import io.tidemark.registry.subject.SchemaReference;
+import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.subject.SchemaReference;
-import io.tidemark.subject.SchemaType;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;

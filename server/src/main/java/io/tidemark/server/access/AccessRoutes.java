@@ -2,7 +2,6 @@ package io.tidemark.server.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.access.AccessValidation;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
@@ -12,6 +11,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
+import io.tidemark.cluster.access.AccessValidation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,7 +1,7 @@
 package io.tidemark.server.access;
 
-import io.tidemark.access.AccessStore;
 import io.tidemark.api.invocation.Permissions;
+import io.tidemark.cluster.access.AccessStore;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;

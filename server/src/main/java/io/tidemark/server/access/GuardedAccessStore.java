@@ -1,6 +1,6 @@
 package io.tidemark.server.access;
 
-import io.tidemark.access.AccessStore;
+import io.tidemark.cluster.access.AccessStore;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

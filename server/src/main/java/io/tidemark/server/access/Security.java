@@ -2,8 +2,8 @@ package io.tidemark.server.access;
 
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.access.AccessStore;
-import io.tidemark.access.AccessValidation;
+import io.tidemark.cluster.access.AccessStore;
+import io.tidemark.cluster.access.AccessValidation;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.store.OutageRetry;

@@ -1,7 +1,7 @@
 package io.tidemark.server.cost;
 
-import io.tidemark.cost.CostCause;
-import io.tidemark.cost.ItemsByCause;
+import io.tidemark.cluster.cost.CostCause;
+import io.tidemark.cluster.cost.ItemsByCause;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.metered.MeteredItemStore;

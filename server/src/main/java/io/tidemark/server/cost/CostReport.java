@@ -2,7 +2,7 @@ package io.tidemark.server.cost;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.cost.CostCause;
+import io.tidemark.cluster.cost.CostCause;
 import java.math.BigDecimal;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;

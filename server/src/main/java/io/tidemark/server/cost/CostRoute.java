@@ -3,7 +3,7 @@ package io.tidemark.server.cost;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.json.RestResourcePathAndName;
-import io.tidemark.cost.SharedUsage;
+import io.tidemark.cluster.cost.SharedUsage;
 import io.tidemark.produce.AvoidableWrites;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;

@@ -1,7 +1,7 @@
 package io.tidemark.server.cost;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.produce.pacing.EarlyFlushCause;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Instant;

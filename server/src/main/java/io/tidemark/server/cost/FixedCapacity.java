@@ -1,6 +1,6 @@
 package io.tidemark.server.cost;
 
-import io.tidemark.cost.CostCause;
+import io.tidemark.cluster.cost.CostCause;
 import io.tidemark.store.metered.ListPrices;
 
 /** A fixed capacity of the table, in units a second. */

@@ -1,6 +1,6 @@
 package io.tidemark.server.cost;
 
-import io.tidemark.cost.CostCause;
+import io.tidemark.cluster.cost.CostCause;
 import io.tidemark.produce.AvoidableWrites;
 import java.util.EnumMap;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.cost.CostCause;
+import io.tidemark.cluster.cost.CostCause;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.tidemark.server.quota;
 
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.access.QuotaStore;
 import io.tidemark.api.invocation.Change;
+import io.tidemark.cluster.access.QuotaStore;
 import io.tidemark.server.quota.QuotaMeter.Throttled;
 import io.tidemark.server.runtime.ServerEnvironment;
 import java.time.Duration;

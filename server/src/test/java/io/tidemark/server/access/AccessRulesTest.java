@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.tidemark.access.AccessStore;
 import io.tidemark.api.invocation.Permissions;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.maintenance.CapturedLogMessages;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.util.NetUtil;
 import io.tidemark.Exhaustive;
-import io.tidemark.access.AccessStore;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.SeededTestRunner;
 import java.util.List;

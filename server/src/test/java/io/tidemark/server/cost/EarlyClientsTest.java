@@ -2,7 +2,7 @@ package io.tidemark.server.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.produce.pacing.EarlyFlushCause;
 import io.tidemark.simulation.ManualClock;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.tidemark.server.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.cost.CostCause;
+import io.tidemark.cluster.cost.CostCause;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.produce.pacing.EarlyFlushCause;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.RawBatchBuilder;

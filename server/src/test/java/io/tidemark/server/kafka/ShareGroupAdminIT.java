@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.group.GroupId;
-import io.tidemark.group.QueueEntry;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.Acknowledgements;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueService;
 import io.tidemark.queue.Received;
+import io.tidemark.queue.group.GroupId;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.range.PageLimits;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.server.kafka.network.NetworkLimits;

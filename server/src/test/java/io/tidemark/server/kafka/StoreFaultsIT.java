@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
-import io.tidemark.access.AccessStore;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.SecureServer;

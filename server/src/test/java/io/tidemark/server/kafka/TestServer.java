@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
-import io.tidemark.access.AccessStore;
+import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceSettings;
-import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.produce.pacing.EarlyFlushCause;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.SystemEnvironment;

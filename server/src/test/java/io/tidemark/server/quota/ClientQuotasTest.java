@@ -5,8 +5,8 @@ import static io.tidemark.server.quota.ClientQuotas.PRODUCER_RATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.access.QuotaStore;
-import io.tidemark.access.QuotaStore.Alteration;
+import io.tidemark.cluster.access.QuotaStore;
+import io.tidemark.cluster.access.QuotaStore.Alteration;
 import io.tidemark.server.quota.QuotaCounter.Verdict;
 import io.tidemark.server.runtime.VirtualEnvironment;
 import io.tidemark.simulation.FaultInjector;

@@ -1,6 +1,5 @@
 package io.tidemark.simulation.queue;
 
-import io.tidemark.group.GroupConfig;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.LeaseToken;
@@ -10,6 +9,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.RecordLock;
+import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.PartitionId;

@@ -4,11 +4,11 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
 import io.tidemark.Tidemark;
-import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
+import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreInterceptor;

@@ -3,14 +3,14 @@ package io.tidemark.simulation.queue;
 import static io.tidemark.simulation.TestEnvironment.value;
 
 import io.tidemark.Tidemark;
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupId;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.HeadChangeNotifyingItemStore;
 import io.tidemark.simulation.TestEnvironment;

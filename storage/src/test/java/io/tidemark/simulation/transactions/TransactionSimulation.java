@@ -3,14 +3,14 @@ package io.tidemark.simulation.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.audit.AuditReport;
-import io.tidemark.audit.AuditScope;
-import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.ops.audit.AuditReport;
+import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;

@@ -6,7 +6,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.cost.ItemsByCause;
+import io.tidemark.cluster.cost.ItemsByCause;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.tidemark.Nightly;
-import io.tidemark.migration.Migration;
+import io.tidemark.ops.migration.Migration;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.server.http.RawHttpClient;

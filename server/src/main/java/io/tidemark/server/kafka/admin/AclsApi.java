@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.access.AccessValidation;
+import io.tidemark.cluster.access.AccessValidation;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.AclHosts;

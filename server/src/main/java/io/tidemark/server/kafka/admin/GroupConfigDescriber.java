@@ -1,9 +1,9 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.GroupStore;
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupConfigKey;
-import io.tidemark.group.GroupId;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupConfigKey;
+import io.tidemark.queue.group.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

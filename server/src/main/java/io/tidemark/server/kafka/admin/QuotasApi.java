@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.admin;
 
 import static org.apache.kafka.common.quota.ClientQuotaEntity.IP;
 
-import io.tidemark.access.QuotaStore.Alteration;
 import io.tidemark.api.http.ErrorTextShortener;
+import io.tidemark.cluster.access.QuotaStore.Alteration;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.quota.ClientQuotas;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.group;
 
-import io.tidemark.group.GroupConfigKey.Limits;
+import io.tidemark.queue.group.GroupConfigKey.Limits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.Tidemark;
-import io.tidemark.group.GroupId;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;

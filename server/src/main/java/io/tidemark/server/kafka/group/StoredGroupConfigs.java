@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.admin.GroupStore;
-import io.tidemark.group.Group;
-import io.tidemark.group.GroupId;
+import io.tidemark.queue.group.Group;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;

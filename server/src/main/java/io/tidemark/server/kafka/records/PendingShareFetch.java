@@ -6,7 +6,6 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.Tidemark;
 import io.tidemark.concurrent.Scheduler;
-import io.tidemark.group.GroupConfig;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.BatchDelivery;
 import io.tidemark.queue.BatchDemand;
@@ -14,6 +13,7 @@ import io.tidemark.queue.BatchService;
 import io.tidemark.queue.BatchService.Backlog;
 import io.tidemark.queue.BatchService.Exchange;
 import io.tidemark.queue.QueuePartition;
+import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;

@@ -1,11 +1,11 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.pacing.EarlyFlushCause;
-import io.tidemark.pacing.Sender;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.pacing.EarlyFlushCause;
+import io.tidemark.produce.pacing.Sender;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;

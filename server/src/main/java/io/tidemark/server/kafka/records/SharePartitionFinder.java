@@ -3,9 +3,9 @@ package io.tidemark.server.kafka.records;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.group.GroupId;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueuePartition;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;

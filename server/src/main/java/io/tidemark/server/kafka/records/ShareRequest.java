@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.group.GroupId;
 import io.tidemark.queue.Acknowledgement;
+import io.tidemark.queue.group.GroupId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.concurrent.MemoryBudget;
-import io.tidemark.group.GroupId;
 import io.tidemark.queue.BatchService;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.server.kafka.cluster.Lanes;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import java.time.Duration;

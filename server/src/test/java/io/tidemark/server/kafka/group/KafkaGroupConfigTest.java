@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.group.GroupConfig;
-import io.tidemark.group.GroupConfigKey;
+import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.record.ResultOrError;
 import java.util.Arrays;
 import java.util.HashMap;

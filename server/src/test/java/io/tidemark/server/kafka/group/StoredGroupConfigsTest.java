@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.admin.GroupStore;
-import io.tidemark.group.GroupId;
+import io.tidemark.queue.group.GroupId;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.StoreUnavailableException;

@@ -1,5 +1,0 @@
-/** Stores the users and ACLs of the servers. The library itself checks no permissions. */
-@NullMarked
-package io.tidemark.access;
-
-import org.jspecify.annotations.NullMarked;

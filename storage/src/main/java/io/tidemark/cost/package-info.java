@@ -1,5 +1,0 @@
-/** Why requests to the stores are made, and the items in which servers tell each other their usage. */
-@NullMarked
-package io.tidemark.cost;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Brings the stored data of earlier releases to the newest layout. */
-@NullMarked
-package io.tidemark.migration;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,106 @@
+package io.tidemark.queue.function;
+
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.queue.function.CallSource.RefusedLetter;
+import io.tidemark.queue.function.LetterReader.Letters;
+import io.tidemark.queue.function.RunningCalls.Started;
+import io.tidemark.queue.group.QueueFunction.Failure;
+import java.time.Clock;
+import java.util.Optional;
+
+/** Decides what the answer to a call means for later calls: their pause, the last error and the redrive. Not thread-safe. */
+record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRecords refused, Clock clock) {
+    private static final int MAX_ERROR_CHARS = 200;
+
+    /** How long a call counts after the URL has ended its connection. Most often its process has stopped. */
+    private static final long DROPPED_CALL_MS = 30_000;
+
+    /** Call it when the queue has stored what the answer means for the records. */
+    void note(Started ended) {
+        Call call = ended.call();
+        Answer answer = ended.answer().join();
+        if (answer instanceof Answer.Unavailable refusal) {
+            noteRefusal(call, refusal, ended.isMade());
+        } else if (!call.sent().isEmpty()) {
+            lease.note(function -> function.with(function.pause().afterAnswer()));
+        }
+        if (answer instanceof Answer.Failed failed) {
+            noteError(failed.error(), "");
+        }
+        if (call instanceof Letters letters) {
+            finishLetters(letters, answer);
+        } else if (!(answer instanceof Answer.Unavailable)) {
+            backlog.succeeded(((QueueCall) call).lock().partition());
+        }
+        // This comes last, because a failure of the store repeats all that is before it.
+        if (answer.mayRun()) {
+            long untilMs = answer instanceof Answer.Failed
+                    ? lease.function().runs().unusedEnd(clock.millis() + DROPPED_CALL_MS)
+                    : ended.untilMs();
+            lease.note(function -> function.with(function.runs().withLostCall(untilMs, clock.millis())));
+        }
+    }
+
+    private void noteRefusal(Call call, Answer.Unavailable refusal, boolean isMade) {
+        long nowMs = clock.millis();
+        if (!isMade) {
+            lease.note(function -> function.with(
+                    function.pause().afterOwnFailure(function.settings().concurrency(), nowMs)));
+        } else if (!refusal.mayTakeOthers()) {
+            lease.note(function -> function.with(
+                    function.pause().afterRefusal(function.settings().concurrency(), refusal.retryAfter(), nowMs)));
+        } else if (call instanceof QueueCall records) {
+            refused.add(records, nowMs);
+            lease.note(function -> function.with(function.pause().afterRefusedRecord()));
+        }
+        noteError(refusal.error(), advice(call, refusal));
+    }
+
+    private String advice(Call call, Answer.Unavailable refusal) {
+        if (call instanceof Letters letters
+                && refusal.firstUntried() < call.sent().size()) {
+            DeliveredRecord first = call.sent().get(refusal.firstUntried());
+            String place = "offset " + first.sourceOffset() + " of " + first.source() + ".";
+            return (letters.isRefusedAlone(refusal)
+                            ? ". The redrive has made a new letter for "
+                            : ". The redrive waits at ")
+                    + place;
+        }
+        return backlog.blocked()
+                .map(partition -> ". Refused records fill partition " + partition + ", so later ones wait. If"
+                        + " the function cannot take them, let it answer 400 or 500: they then become dead"
+                        + " letters.")
+                .orElse("");
+    }
+
+    /** Appends the new letters before it moves the redrive, so that a crash can double them, but not lose them. */
+    private void finishLetters(Letters letters, Answer answer) {
+        Optional<RefusedLetter> refusal = source.appendFailed(letters, answer, clock.millis());
+        if (refusal.isEmpty()) {
+            lease.note(function -> letters.passedIn(function, answer));
+            backlog.succeeded(Backlog.REDRIVE);
+            if (lease.function().isRedriveDue(clock.millis())) {
+                backlog.addRedrive();
+            }
+            return;
+        }
+        String error = "cannot store a dead letter: " + refusal.get().details().message();
+        if (refusal.get().details().error().retriable()) {
+            backlog.failed(Backlog.REDRIVE, clock.millis());
+            noteError(error, "");
+        } else {
+            lease.note(function -> letters.stoppedIn(function, refusal.get().offset()));
+            noteError(
+                    error, " The redrive has stopped. Correct the config of the dead-letter topic, and redrive again.");
+        }
+    }
+
+    /** @param advice follows the error, which may be cut */
+    void noteError(String error, String advice) {
+        int chars = Math.min(error.codePointCount(0, error.length()), MAX_ERROR_CHARS);
+        String shortened = error.substring(0, error.offsetByCodePoints(0, chars));
+        Failure failure = new Failure((shortened.equals(error) ? error : shortened + "…") + advice, clock.millis());
+        lease.note(function -> function.with(failure));
+    }
+}

@@ -1,9 +1,0 @@
-package io.tidemark.subject;
-
-/** The languages of schemas, with the names of the registry's API. */
-public enum SchemaType {
-    AVRO,
-    /** JSON Schema. */
-    JSON,
-    PROTOBUF
-}

@@ -1,6 +1,0 @@
-package io.tidemark.subject;
-
-import java.util.UUID;
-
-/** A schema with its id. It never changes, and is never deleted. */
-public record StoredSchema(int id, UUID guid, SchemaContent content) {}

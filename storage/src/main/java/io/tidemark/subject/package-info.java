@@ -1,5 +1,0 @@
-/** The values that the schema registry stores. The module {@code schemas} gives them their meaning. */
-@NullMarked
-package io.tidemark.subject;
-
-import org.jspecify.annotations.NullMarked;

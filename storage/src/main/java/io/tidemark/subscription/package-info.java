@@ -1,5 +1,0 @@
-/** Reads and writes subscriptions and their cursors. The package {@code delivery} uses them to deliver records. */
-@NullMarked
-package io.tidemark.subscription;
-
-import org.jspecify.annotations.NullMarked;
