@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from tidemark import Tidemark, TidemarkError, WriteError, aio
+from tidemark import Tidemark, TidemarkError, TopicRecord, WriteError, aio
 
 
 def too_large(name):
@@ -149,6 +149,40 @@ def test_records_behind_a_bad_one_are_listed_or_stay_in_their_generator(topic, o
         topic.write_all(generator, **options)
 
     assert list(generator) == ["b", "c"]
+
+
+class SizedStream:
+    def __init__(self, values):
+        self.rest = iter(values)
+
+    def __len__(self):
+        return 3
+
+    def __iter__(self):
+        return self.rest
+
+
+@pytest.mark.parametrize("options", [{}, {"unless_changed": -1}])
+@pytest.mark.parametrize("stream", [iter, SizedStream])
+def test_failed_write_leaves_the_rest_in_a_stream_that_knows_its_length(api, topic, stream, options):
+    def write_in_asyncio(records, **options):
+        asyncio.run(aio.Tidemark(api.url).topic("t").write_all(records, **options))
+
+    for write in topic.write_all, write_in_asyncio:
+        records = stream([float("nan"), "b", "c"])
+        with pytest.raises(WriteError, match="after the first 1 were not taken"):
+            write(records, **options)
+        assert list(records) == ["b", "c"]
+
+
+def test_record_that_cannot_be_copied_does_not_hide_an_earlier_failure(api):
+    fields = {"partition_id": 0, "offset": 0, "timestamp": 1, "headers": [], "key": None}
+    unreadable = TopicRecord("t", fields | {"value": {"type": "STRING", "data": "{"}}, "json")
+
+    with pytest.raises(WriteError, match="0 stored, 3 refused") as caught:
+        Tidemark(api.url).topic("t", subject="s").write_all([float("nan"), unreadable, "c"])
+
+    assert caught.value.records[1].value is unreadable
 
 
 def test_failed_write_of_a_list_in_asyncio_lists_each_record(api):

@@ -193,15 +193,21 @@ export class Writer {
     return taken;
   }
 
-  /** Fails the rest of a collection, and returns the number of its records. A generator may have no end. */
+  /** Fails the rest of an array or a set, and returns the number of its records. Another source may not begin again. */
   protected giveUpRest(records: Many, encoding: Encoding, taken: number): number {
-    if (!(Symbol.iterator in records && ("length" in records || "size" in records))) {
+    if (!(Array.isArray(records) || records instanceof Set)) {
       this.#untaken = ` Any records after the first ${taken} were not taken from their source.`;
       return taken;
     }
     const unsent = new TidemarkError("It was not sent, because an earlier record has failed.");
-    for (const given of [...records].slice(taken)) {
-      this.fail(taken++, given instanceof TopicRecord ? copyOf(given, encoding) : given, unsent);
+    for (const given of [...(records as Iterable<NewRecord | TopicRecord>)].slice(taken)) {
+      let record = given as NewRecord;
+      try {
+        record = given instanceof TopicRecord ? copyOf(given, encoding) : given;
+      } catch {
+        // The call that writes this record again throws that error. Here it would hide the WriteError.
+      }
+      this.fail(taken++, record, unsent);
     }
     return taken;
   }

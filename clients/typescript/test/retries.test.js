@@ -126,6 +126,9 @@ test("the records behind a bad one are listed, or are said to be not taken", asy
     await assert.rejects(topic.writeAll(records, options), /0 stored, 3 refused/);
     await assert.rejects(topic.writeAll(new Set(records), options), /0 stored, 3 refused/);
     await assert.rejects(topic.writeAll(records.values(), options), /after the first 1 were not taken/);
+    const stream = Object.assign(records.values(), { size: 3 });
+    await assert.rejects(topic.writeAll(stream, options), /after the first 1 were not taken/);
+    assert.deepEqual([...stream], records.slice(1));
   }
 });
 

@@ -45,14 +45,14 @@ class ConditionalWriter(Writer):
     def write_unless_changed(self, topic: str, encoder: Encoder, records: Iterable[Any], given: UnlessChanged) -> int:
         basis = _basis(given)
         batch: list[Entry] = []
-        rest = map(encoder.record, records)
-        for number, record in enumerate(islice(rest, _MAX_RECORDS + 1)):
+        rest = iter(records)
+        for number, record in enumerate(islice(map(encoder.record, rest), _MAX_RECORDS + 1)):
             try:
                 batch.append(encoder.entry(number, record))
             except (TypeError, ValueError) as problem:
                 self.refuse(number, record, problem)
                 self.give_up(batch, "a record of its request")
-                self.raise_failure(self.give_up_rest(records, rest, number + 1))
+                self.raise_failure(self.give_up_rest(records, rest, encoder, number + 1))
         if len(batch) > _MAX_RECORDS:
             raise ValueError(f"A write with unless_changed is one request, so it takes at most {_MAX_RECORDS} records.")
         if batch:

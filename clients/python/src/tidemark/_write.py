@@ -6,8 +6,8 @@ import os
 import re
 import time
 from collections import deque
-from collections.abc import Iterable, Iterator
-from operator import length_hint
+from collections.abc import Iterable, Iterator, MappingView, Sequence
+from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, Any
 
 from ._encoder import Encoder, Entry
@@ -237,13 +237,17 @@ class Writer:
         for entry in entries:
             self.fail(entry.number, entry.as_sent(), TidemarkError(f"It was not sent, because {other} has failed."))
 
-    def give_up_rest(self, records: Iterable[Any], rest: Iterator[NewRecord], taken: int) -> int:
-        """Fails the rest of a collection, and returns the number of its records. A generator may have no end."""
-        if not length_hint(records):
+    def give_up_rest(self, records: Iterable[Any], rest: Iterator[Any], encoder: Encoder, taken: int) -> int:
+        """Fails the rest of a collection, and returns the number of its records. Another source must keep its rest."""
+        if not isinstance(getattr(records, "_given_records", records), (Sequence, AbstractSet, MappingView)):
             self._untaken = f" Any records after the first {taken} were not taken from their source."
             return taken
         unsent = TidemarkError("It was not sent, because an earlier record has failed.")
-        for record in rest:
+        for given in rest:
+            try:
+                record = encoder.record(given)
+            except (TidemarkError, TypeError, ValueError):
+                record = NewRecord(given)
             self.fail(taken, record, unsent)
             taken += 1
         return taken
@@ -311,9 +315,9 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
     waiting: deque[Entry] = deque()
     taken = size = 0
     bad = None
-    rest = map(encoder.record, records)
+    rest = iter(records)
     try:
-        for record in rest:
+        for record in map(encoder.record, rest):
             taken += 1
             try:
                 waiting.append(encoder.entry(taken - 1, record))
@@ -333,5 +337,5 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
         raise
     has_stopped = bad or writer.cause
     writer.finish(waiting, bad)
-    writer.raise_failure(writer.give_up_rest(records, rest, taken) if has_stopped else taken)
+    writer.raise_failure(writer.give_up_rest(records, rest, encoder, taken) if has_stopped else taken)
     return taken

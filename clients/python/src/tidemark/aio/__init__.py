@@ -10,7 +10,6 @@ from collections.abc import AsyncIterable, AsyncIterator, Awaitable, Callable, C
 from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from contextlib import suppress
 from functools import cache
-from operator import length_hint
 from typing import Any, Generic, TypeVar
 
 import tidemark
@@ -137,7 +136,8 @@ class _Source(Iterable[Any]):
     """Gives the records of a program to the thread that writes them."""
 
     def __init__(self, records: Iterable[Any] | AsyncIterable[Any], loop: asyncio.AbstractEventLoop) -> None:
-        self._records = records
+        # The writer looks at this, to tell a collection from a stream.
+        self._given_records = records
         self._loop = loop
         self._is_cancelled = False
         self._step: Future[Any] | None = None
@@ -147,11 +147,8 @@ class _Source(Iterable[Any]):
         if self._step:
             self._step.cancel()
 
-    def __length_hint__(self) -> int:
-        return length_hint(self._records)
-
     def __iter__(self) -> Iterator[Any]:
-        records = self._records
+        records = self._given_records
         for record in self._pull(aiter(records)) if isinstance(records, AsyncIterable) else records:
             yield record
             if self._is_cancelled:
