@@ -68,7 +68,7 @@ final class ReleasedLoadIT {
                 assertThat(command.status()).isOne();
                 assertThat(command.errors()).contains("--equal-rows new");
             }
-            run(today, url, "load", "mirror", export(2, 4), "--equal-rows=new");
+            run(today, url, "load", "mirror", export(2, 4), "--equal-rows=new", "--again");
             assertThat(run(today, url, "read", "mirror").lines()).hasSize(4);
         }
     }

@@ -40,6 +40,18 @@ public class InputException extends RuntimeException {
         }
     }
 
+    /** Thrown if a table was joined with one that has another first row. */
+    public static final class OtherFile extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        OtherFile(long line) {
+            super(
+                    line,
+                    "another file begins here, with a byte order mark. Split the file before this line."
+                            + " Load the first part, and the second one only if no earlier load had it.");
+        }
+    }
+
     /** Thrown if a record has two fields that can be its time. No later line decides that. */
     public static final class TwoTimes extends InputException {
         private static final long serialVersionUID = 1L;
@@ -107,7 +119,7 @@ public class InputException extends RuntimeException {
     }
 
     /** Returns the line of the problem, or 0 if it concerns the whole file. */
-    long line() {
+    public long line() {
         return line;
     }
 

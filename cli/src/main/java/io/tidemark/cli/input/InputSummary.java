@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * What a file contains.
@@ -49,6 +50,12 @@ public record InputSummary(
     /** Returns whether the file has records that {@code tidemark read} has written. */
     public boolean isExport() {
         return highestPartition >= 0;
+    }
+
+    /** Returns whether each record names its partition and its offset. */
+    public boolean hasPlaces() {
+        LongStream counts = offsets.values().stream().mapToLong(LongSummaryStatistics::getCount);
+        return lineWithoutPartition.isEmpty() && counts.sum() == records;
     }
 
     /** Adds up the records of one pass. Hashing takes as long as reading, so another thread does it meanwhile. */

@@ -15,9 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
@@ -39,7 +37,6 @@ final class TableParser implements RecordParser {
     /** The header and the rows above it. Each file that was joined to this one repeats them. */
     private final Set<List<String>> topRows = new HashSet<>();
 
-    private final Set<String> topFields = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private List<String> names;
     private boolean hasRecords;
     private long goodRecords;
@@ -56,7 +53,7 @@ final class TableParser implements RecordParser {
         this.badRows = badRows;
         this.names = checkedNames(options.columns, "--columns has");
         this.loadedUnfiltered = options.loadedUnfiltered;
-        noteTopRow(names);
+        topRows.add(names);
     }
 
     @Override
@@ -97,16 +94,13 @@ final class TableParser implements RecordParser {
             emptyRows++;
         } else if (names.isEmpty()) {
             takeTitleOrHeader(line, row);
-            noteTopRow(bare(row));
+            topRows.add(bare(row));
         } else if (!hasRecords && isHeaderBesideColumns(row)) {
             titleRows++;
-            noteTopRow(row.get(0).startsWith("#") ? names : bare(row));
+            topRows.add(row.get(0).startsWith("#") ? names : bare(row));
         } else if (goodRecords >= loadedUnfiltered && repeatsTopRow(line, row)) {
             badRows.isJoined = true;
             repeatedRows++;
-            if (names.size() == 1) {
-                badRows.add(new BadRow(line, "the row repeats the header. If it is a value, rename the column."));
-            }
         } else {
             hasRecords = true;
             try {
@@ -120,21 +114,17 @@ final class TableParser implements RecordParser {
         return Optional.empty();
     }
 
-    /** Throws if the row begins another table: it has a byte order mark, or most of its fields are names of columns. */
+    /** Throws if a byte order mark shows that another table begins. The name of an only column can be its value. */
     private boolean repeatsTopRow(long line, CSVRecord row) {
-        boolean hasMark = row.get(0).startsWith("\uFEFF");
-        if (!hasMark && !topFields.contains(row.get(0).strip()) && !topFields.contains(row.get(row.size() - 1))) {
-            return false;
+        String first = row.get(0).strip();
+        if (!row.get(0).startsWith("\uFEFF")) {
+            return names.size() > 1 && topRows.stream().anyMatch(top -> top.contains(first) && top.equals(bare(row)));
         }
-        if (topRows.contains(bare(row))) {
-            return true;
+        String text = String.join("\0", bare(row));
+        if (topRows.stream().noneMatch(top -> String.join("\0", top).equalsIgnoreCase(text))) {
+            throw new InputException.OtherFile(line);
         }
-        Stream<String> known = bare(row).stream().filter(field -> !field.isEmpty() && topFields.contains(field));
-        if (hasMark || known.distinct().count() > Math.max(1, row.size() / 2)) {
-            String sign = hasMark ? "a byte order mark and another first row" : "another header";
-            throw new InputException(line, "another file begins here, with " + sign + ". Load the files one by one.");
-        }
-        return false;
+        return true;
     }
 
     /** After a byte order mark, the parser takes quotes for text. */
@@ -142,11 +132,6 @@ final class TableParser implements RecordParser {
         return row.stream()
                 .map(field -> (field.startsWith("\uFEFF") ? field.replaceAll("\uFEFF+\"?|\"$", "") : field).strip())
                 .toList();
-    }
-
-    private void noteTopRow(List<String> row) {
-        topRows.add(row);
-        topFields.addAll(row);
     }
 
     private void takeTitleOrHeader(long line, CSVRecord row) {

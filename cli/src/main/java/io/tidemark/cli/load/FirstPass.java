@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 /**
@@ -141,7 +140,16 @@ record FirstPass(
 
     /** A log keeps the records that an earlier release has made of its JSON objects. Others would be written again. */
     private CheckedFile check(SourceFile file, long size, boolean isLineEnd) {
-        CheckedFile checked = checkDated(file, size, isLineEnd);
+        CheckedFile checked;
+        try {
+            checked = checkDated(file, size, isLineEnd);
+        } catch (InputException.OtherFile e) {
+            try {
+                checked = withLoadedUnfiltered(file, size, isLineEnd);
+            } catch (InputException other) {
+                throw other.line() > e.line() ? other : e;
+            }
+        }
         if (checked.content().usesMachineZone()) {
             ZoneOption.requireMachineZone();
         }
@@ -151,22 +159,19 @@ record FirstPass(
             checked = Comparison.furtherLoaded(
                     checked, history, () -> with(earlier).checkDated(file, size, isLineEnd));
         }
-        return checked.content().isFiltered() ? withLoadedUnfiltered(checked, size, isLineEnd) : checked;
+        return checked.content().isFiltered() && !history.isEmpty()
+                ? Comparison.furtherLoaded(checked, history, () -> withLoadedUnfiltered(file, size, isLineEnd))
+                : checked;
     }
 
     /**
      * Up to release 0.9.0, a load wrote the aborted records of an export too, and up to 0.11.0 the headers and marks of
      * joined files. Its notes know the file only with them, so they stay as far as that load has come.
      */
-    private CheckedFile withLoadedUnfiltered(CheckedFile usual, long size, boolean isLineEnd) {
-        LongFunction<CheckedFile> reading =
-                records -> with(options.withUnfiltered(records)).checkDated(usual.source(), size, isLineEnd);
-        return history.isEmpty()
-                ? usual
-                : Comparison.furtherLoaded(
-                        usual,
-                        history,
-                        () -> reading.apply(Comparison.loadedRecords(reading.apply(Long.MAX_VALUE), history)));
+    private CheckedFile withLoadedUnfiltered(SourceFile file, long size, boolean isLineEnd) {
+        CheckedFile whole = with(options.withUnfiltered(Long.MAX_VALUE)).checkDated(file, size, isLineEnd);
+        long loaded = Comparison.loadedRecords(whole, history);
+        return with(options.withUnfiltered(loaded)).checkDated(file, size, isLineEnd);
     }
 
     /** If the times have no year or no date, a file that was loaded before must get the same ones again. */

@@ -14,7 +14,7 @@ record LoadedOffsets(ObjectNode json) {
     /** Returns whether no loaded export can have had one of these records. */
     boolean areBefore(InputSummary records) {
         return json.has("ends")
-                && records.lineWithoutPartition().isEmpty()
+                && records.hasPlaces()
                 && records.offsets().entrySet().stream()
                         .allMatch(range -> range.getValue().getMin()
                                 >= json.at("/ends/" + range.getKey()).asLong());

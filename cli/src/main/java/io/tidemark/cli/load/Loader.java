@@ -110,7 +110,7 @@ final class Loader {
         if (!again && !hasNewRows && !file.hashes().first().hasOwnTime()) {
             requireNoRowsOfSnapshot(file, comparison);
         }
-        if (!mayRepeat(file)
+        if (!again
                 && comparison.repeatsNamesake()
                 && !history.offsets().areBefore(comparison.newRecords())
                 && !isOlderCopy(file, comparison)) {
@@ -127,13 +127,6 @@ final class Loader {
         }
         requireKept(comparison.newRecords());
         return Optional.of(comparison);
-    }
-
-    private boolean mayRepeat(CheckedFile file) {
-        return again
-                || (hasNewRows
-                        && !file.place().isEmpty()
-                        && file.hashes().salt().equals(file.place()));
     }
 
     /** A snapshot has hashes of its own, so a comparison misses it, and goes on from an earlier file. */
@@ -255,20 +248,18 @@ final class Loader {
         if (starts.isEmpty() || !hasEqualRows(file, Comparison.of(file, history))) {
             return file;
         }
+        List<Long> copy = starts.get();
         // A copy never has higher offsets than its source, so a later export begins behind the loaded file's place.
         boolean isSame = history.isLastLoad(file)
                 || file.summary().offsets().entrySet().stream()
                         .allMatch(range -> range.getValue().getMin()
-                                == starts.get().stream()
-                                        .skip(Math.max(0, range.getKey()))
-                                        .findFirst()
-                                        .orElse(0L));
-        if (!isSame && hasNewRows) {
+                                == (range.getKey() < copy.size() ? copy.get(Math.max(0, range.getKey())) : 0L));
+        if (!isSame && hasNewRows && again) { // A script can have --equal-rows new for other reasons.
             return file.withSalt(file.place());
         }
         if (!isSame && !equalRows.equals(Optional.of(EqualRows.LOADED))) {
             throw new EqualRowsException(
-                    "It begins like a loaded file whose offsets are not known.",
+                    "It begins like a loaded file whose offsets are not known, so new rows also need --again, once.",
                     "from other offsets, as the next file of a cursor is");
         }
         notes.write(LoadHistory.originNote(file));
@@ -352,7 +343,7 @@ final class Loader {
         boolean lacksNotes = history.isEmpty() || file.source().isPipe();
         boolean mayBeStored = rest.isExport()
                 || (lacksNotes && !hasNewRows && file.hashes().first().hasOwnTime());
-        if (mayRepeat(file) || !mayBeStored) {
+        if (again || !mayBeStored) {
             return Optional.empty();
         }
         // After a load by key, a stored copy can be in any partition.
@@ -401,7 +392,7 @@ final class Loader {
         note.setAll(LoadHistory.originNote(file));
         note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());
-        if (records.lineWithoutPartition().isEmpty()) {
+        if (records.hasPlaces()) {
             note.set("offsets", history.offsets().noteFor(part, records));
         }
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));

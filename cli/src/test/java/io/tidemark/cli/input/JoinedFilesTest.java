@@ -59,17 +59,41 @@ class JoinedFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"id,time\n", "time,id,note\n", "Time,ID\n", MARK + "sent,number\n", MARK + ROW})
-    void partWithAnotherHeaderIsRefusedAlsoWithSkipBad(String header) {
-        assertThatThrownBy(() -> records("a.csv", "time,id\n" + ROW + header + ROW, "--time=now --skip-bad"))
+    @ValueSource(strings = {"id,time\n", "time,id,note\n", "sent,number\n", ROW})
+    void markedPartWithAnotherFirstRowIsRefusedAlsoWithSkipBad(String row) {
+        assertThatThrownBy(() -> records("a.csv", "time,id\n" + ROW + MARK + row + ROW, "--time=now --skip-bad"))
                 .hasMessageStartingWith("line 3: another file")
-                .hasMessageContaining("Load the files one by one");
+                .hasMessageContaining("Split the file before this line");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id,time\n", "time,id,note\n", "Time,ID\n"})
+    void anotherHeaderWithoutAMarkIsABadRowAmongRowsWithTimes(String header) throws IOException {
+        String table = "time,id\n" + ROW + header + ROW;
+
+        assertThatThrownBy(() -> records("a.csv", table, "")).hasMessageStartingWith("line 3: ");
+        assertThat(records("a.csv", table, "--skip-bad")).hasSize(2);
     }
 
     @Test
-    void nameOfTheOnlyColumnIsNeitherStoredNorDroppedInSilence() {
-        assertThatThrownBy(() -> records("a.csv", "word\na\nword\n", "--time=now"))
-                .hasMessageStartingWith("line 3: the row repeats the header");
+    void markedHeaderMayDifferInCase() throws IOException {
+        assertThat(records("a.csv", "time,id\n" + ROW + MARK + "Time,ID\n" + ROW, "--skip-bad"))
+                .hasSize(2);
+    }
+
+    @Test
+    void valuesThatAreNamesOfColumnsAreStored() throws IOException {
+        assertThat(records("a.csv", "time,home,away\n2024-03-09T08:15:00Z,home,away\n", ""))
+                .hasSize(1);
+        assertThat(records("a.csv", "home,away\nx,y\naway,home\nHome,Away\n", "--time=now"))
+                .hasSize(3);
+    }
+
+    @Test
+    void nameOfTheOnlyColumnIsAValueUnlessItHasAMark() throws IOException {
+        assertThat(records("a.csv", "word\na\nword\n" + MARK + "word\n", "--time=now"))
+                .map(record -> record.substring(record.indexOf('{')))
+                .containsExactly("{\"word\":\"a\"}", "{\"word\":\"word\"}");
     }
 
     @ParameterizedTest

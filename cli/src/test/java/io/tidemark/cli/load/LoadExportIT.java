@@ -219,7 +219,7 @@ final class LoadExportIT {
 
     /** The source has lost its first records, and a late record moves the others. No file begins like the one before. */
     @Test
-    void exportWithAStoredRecordAtAnyPlaceIsRefusedUnderAnyName() {
+    void exportWithAStoredRecordAtALoadedOffsetIsRefusedUnderAnyName() {
         target.overwrite("a", exported(0, 5, "tea") + exported(1, 6, "rice") + exported(2, 7, "salt"));
         target.overwrite("b", exported(8, 9, "jam") + exported(1, 6, "rice") + exported(10, 8, "milk"));
         target.overwrite("c", exported(0, 5, "rice") + exported(1, 6, "salt") + exported(2, 7, "tea"));
@@ -329,10 +329,37 @@ final class LoadExportIT {
         target.overwrite(FILE, exported(1, 5_000, line) + exported(2, 6_000, "jam"));
 
         assertThat(target.load(FILE).err()).contains("--equal-rows new", "--equal-rows loaded");
-        assertThat(target.load(FILE, "--equal-rows=" + answer).err()).isEmpty();
+        // A script of release 0.11.0 can have this option, which had no effect there.
+        assertThat(target.load(FILE, "--equal-rows=new").err()).contains("--again", "--equal-rows loaded");
+        assertThat(target.records()).hasSize(1);
+        CommandResult answered = answer.equals("new")
+                ? target.load(FILE, "--equal-rows=new", "--again")
+                : target.load(FILE, "--equal-rows=loaded");
+        assertThat(answered.err()).isEmpty();
         target.append(FILE, exported(3, 7_000, "rice"));
         assertThat(target.load(FILE).out()).contains("Wrote 1 record");
         assertThat(target.records()).hasSize(answer.equals("new") ? 4 : 3);
+    }
+
+    @Test
+    void equalRowsNewDoesNotDoubleALoadedOffset() {
+        target.overwrite("a", exported(0, 5, "tea") + exported(1, 5, "tea"));
+        target.overwrite("b", exported(1, 5, "tea") + exported(2, 6, "jam"));
+        target.load("a");
+
+        assertThat(target.load("b", "--equal-rows=new").err()).contains("already has the record of line 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "ab"})
+    void overlapIsRefusedIfAnExportLacksOffsets(String lacking) {
+        Map.of("a", exported(0, 5, "tea") + exported(1, 6, "rice"), "b", exported(1, 6, "rice") + exported(2, 7, "jam"))
+                .forEach((name, text) -> target.overwrite(
+                        name, lacking.contains(name) ? text.replaceAll("\"offset\":\\d", "\"offset\":null") : text));
+        target.load("a");
+
+        assertThat(target.load("b").err()).contains("already has the record of line 1");
+        assertThat(target.values()).containsExactly("tea", "rice");
     }
 
     @Test
