@@ -63,7 +63,7 @@ class LogCostTest {
     /** An assumption: the lines platform.start and platform.report of a traced call, as Lambda documents them. */
     private static final int PLATFORM_BYTES = 800;
 
-    /** The table, the API and Lambda, from docs/internals/inner-costs.md. */
+    /** The table, the API and Lambda, from docs/reference/prices.md. */
     private static final double WITHOUT_LOGS = 3.84;
 
     private static final double TRACES = 4.20;
