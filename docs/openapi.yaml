@@ -992,8 +992,8 @@ paths:
             How long to wait for new records if there are none at the offset.
 
             On AWS, a waiting fetch occupies a Lambda function. This costs about $60 a month for each reader and
-            partition that always waits, and $1 for the default logs and traces. It also counts towards the functions
-            that the account may run at once. Without it, readers ask again after a pause.
+            partition that always waits. It also counts towards the functions that the account may run at once.
+            Without it, readers ask again after a pause.
           schema: {type: integer, minimum: 0, maximum: 20000, default: 0}
         - name: key_format
           in: query

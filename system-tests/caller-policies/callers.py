@@ -8,8 +8,10 @@ import re
 import shlex
 import subprocess
 import sys
+import threading
 import unittest
 import urllib.request
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any
 
@@ -295,15 +297,27 @@ class Erase(Job):
         self.assertEqual(ends("profiles"), 2)
 
 
+class AcceptingFunction(BaseHTTPRequestHandler):
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(204)
+        self.end_headers()
+
+
 class Replay(Job):
     def test_command_starts_a_replay_and_waits_for_it(self) -> None:
         create("replayed")
         append("replayed", ORDER)
-        # The filter passes no record, so the subscription never calls this function.
-        settings = {"function": f"{SERVER}/healthz", "filters": [{"key": ["none"]}]}
+        function = HTTPServer(("127.0.0.1", 0), AcceptingFunction)
+        threading.Thread(target=function.serve_forever, daemon=True).start()
+        self.addCleanup(function.server_close)
+        self.addCleanup(function.shutdown)
+        settings = {"function": f"http://127.0.0.1:{function.server_port}/"}
         as_admin("PUT", "/topics/replayed/subscriptions/billing", settings)
 
-        self.assertIn("is done", self.command("subscriptions replay replayed billing --from -1h --where city=Oslo --wait"))
+        printed = self.command("subscriptions replay replayed billing --from -1h --where city=Oslo --wait")
+
+        self.assertIn("The replay is done. The function has handled 1 record.", printed)
 
 
 class Load(Job):
