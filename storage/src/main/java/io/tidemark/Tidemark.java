@@ -564,6 +564,7 @@ public final class Tidemark {
                 deliveryPools.records().budget(),
                 WorkMemory.PROCESS.budget(),
                 SharedWindows.MEMORY));
+        tails.steps().ifPresent(steps -> pools.add(steps.memory()));
         return pools;
     }
 

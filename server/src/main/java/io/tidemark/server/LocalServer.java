@@ -158,7 +158,7 @@ public final class LocalServer implements AutoCloseable {
         ServerHeap heap = options.heap(security.isPresent());
         ItemStore items = storeMetrics.metered(stores.items());
         Optional<TimeStepIndex> steps =
-                stores.embedded().map(owned -> new TimeStepIndex(items, heap.bytes(ServerPool.TIME_STEPS)));
+                stores.embedded().map(owned -> new TimeStepIndex(items, heap.newBudget(ServerPool.TIME_STEPS)));
         Optional<TimeStepFile> stepFile = options.location() instanceof StorageBackend.Directory directory
                 ? steps.map(index -> new TimeStepFile(directory.path().resolve("time-steps"), index))
                 : Optional.empty();

@@ -6,6 +6,8 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreCall;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -65,6 +67,16 @@ final class TimeStepsIT {
 
         try (LocalServer server = start()) {
             assertThat(readsOfLookups(server)).isPositive();
+        }
+    }
+
+    @Test
+    void metricsShowTheMemoryOfTheSteps() throws Exception {
+        try (LocalServer server = start();
+                InputStream metrics = server.url().resolve("/metrics").toURL().openStream()) {
+            assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+                    .containsPattern("tidemark_memory_used_bytes\\{pool=\"time_steps\"} [1-9]")
+                    .containsPattern("tidemark_memory_limit_bytes\\{pool=\"time_steps\"} [1-9]");
         }
     }
 

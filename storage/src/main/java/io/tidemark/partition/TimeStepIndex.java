@@ -1,5 +1,6 @@
 package io.tidemark.partition;
 
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
@@ -22,8 +23,7 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,8 +42,8 @@ public final class TimeStepIndex extends ForwardingItemStore {
     private static final int HINT_FORMAT = 1;
     private static final long ALL = Long.MAX_VALUE;
 
-    private final long limitBytes;
-    private final Map<PartitionId, PartitionSteps> partitions = new HashMap<>();
+    private final MemoryBudget memory;
+    private final Map<PartitionId, PartitionSteps> partitions = new LinkedHashMap<>(); // in the order of their writes
     private long usedBytes;
 
     /**
@@ -55,9 +55,13 @@ public final class TimeStepIndex extends ForwardingItemStore {
      */
     public record View(Optional<OffsetAndTimestamp> match, boolean isCurrent, boolean isAboveAll, long low, long end) {}
 
-    public TimeStepIndex(ItemStore items, long limitBytes) {
+    public TimeStepIndex(ItemStore items, MemoryBudget memory) {
         super(items);
-        this.limitBytes = limitBytes;
+        this.memory = memory;
+    }
+
+    public MemoryBudget memory() {
+        return memory;
     }
 
     public synchronized Optional<View> view(PartitionId partition, long timestampMs, boolean readsCommitted) {
@@ -147,14 +151,22 @@ public final class TimeStepIndex extends ForwardingItemStore {
             usedBytes += steps.heapBytes();
         }
         // The partitions with the most steps lose their oldest, so a busy topic does not push out a quiet one.
-        Collection<PartitionSteps> all = partitions.values();
-        for (boolean hasSteps = true; hasSteps && usedBytes > limitBytes; ) {
-            int kept = all.stream().mapToInt(PartitionSteps::chunkCount).max().orElse(0) * 15 / 16;
-            all.forEach(other -> other.keepNewest(kept));
-            all.removeIf(other -> kept == 0 && other.openWrites == 0);
-            usedBytes = all.stream().mapToLong(PartitionSteps::heapBytes).sum();
-            hasSteps = kept > 0;
+        long goalBytes = usedBytes > memory.limitBytes() ? memory.limitBytes() * 15 / 16 : usedBytes;
+        var all = partitions.values();
+        for (int kept = Integer.MAX_VALUE; kept > 0 && usedBytes > goalBytes; ) {
+            kept = all.stream().mapToInt(PartitionSteps::chunkCount).max().orElse(0) * 15 / 16;
+            for (var each = all.iterator(); each.hasNext() && usedBytes > goalBytes; ) {
+                PartitionSteps other = each.next();
+                usedBytes -= other.heapBytes();
+                other.keepNewest(kept);
+                if (kept == 0 && other.openWrites == 0) {
+                    each.remove();
+                } else {
+                    usedBytes += other.heapBytes();
+                }
+            }
         }
+        memory.add(usedBytes - memory.usedBytes());
     }
 
     /** Returns a hint for the next process: the steps and the fingerprint of each partition, and a CRC-32C. */

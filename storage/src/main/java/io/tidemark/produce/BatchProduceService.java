@@ -71,7 +71,8 @@ public final class BatchProduceService {
             TransactionPartitionAdder partitionAdder,
             RuntimeEnvironment environment) {
         this.partitions = partitions;
-        this.validator = new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES);
+        this.validator = new BatchValidator(
+                ProduceLimits.MAX_APPENDED_INFLATED_BYTES, tails.steps().isPresent());
         this.pipeline = new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment);
         this.queue = new FlushQueue(pipeline, failed, tails.heads(), objects.isLocal(), environment);
         this.partitionAdder = partitionAdder;

@@ -41,7 +41,7 @@ final class BatchRecordsValidator {
     private final long nowMs;
     private final Errors errors = new Errors();
     private final TimeSteps steps = new TimeSteps(NO_TIMESTAMP);
-    private final int maxStepBytes;
+    private final int maxStepBytes; // is small, because no pool counts the steps before the append
     private int index;
     private long firstTimestampMs;
     private long minTimestampMs = Long.MAX_VALUE;
@@ -52,15 +52,15 @@ final class BatchRecordsValidator {
             BatchValidationSettings rules,
             Optional<ValueCheck> values,
             SerializedBatch batch,
-            CompressionCodec source,
-            long nowMs) {
+            long nowMs,
+            boolean notesSteps) {
         this.rules = rules;
         this.values = values;
-        this.source = source;
+        this.source = batch.codec().orElseThrow();
         this.target = rules.compression().orElse(source);
         this.claimsLogAppendTime = batch.kafka().timestampType() == TimestampType.LOG_APPEND_TIME.kafka();
         this.nowMs = nowMs;
-        this.maxStepBytes = batch.buffer().limit();
+        this.maxStepBytes = notesSteps ? Math.min(batch.buffer().limit() / 2, 64 << 10) : 0;
     }
 
     void add(DefaultRecord record) {
@@ -82,7 +82,7 @@ final class BatchRecordsValidator {
         } else if (values.isPresent() && record.hasValue()) {
             checkValue(record, values.get());
         }
-        if (steps.sizeBytes() <= maxStepBytes) {
+        if (steps.sizeBytes() < maxStepBytes) {
             steps.add(index, rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : timestampMs);
         }
         minTimestampMs = Math.min(minTimestampMs, Math.max(NO_TIMESTAMP, timestampMs));

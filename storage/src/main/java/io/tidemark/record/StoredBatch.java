@@ -1,5 +1,6 @@
 package io.tidemark.record;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
+import org.apache.kafka.common.utils.ByteUtils;
 
 /**
  * A batch that was read from the log. Its records are parsed only on demand. Thread-safe.
@@ -317,6 +319,39 @@ public final class StoredBatch {
         if (maxTimestampMs() < timestampMs || lastOffset() < fromOffset) {
             return Optional.empty();
         }
+        return walkTo(timestampMs, fromOffset).or(() -> readTo(timestampMs, fromOffset));
+    }
+
+    /** Is much faster than {@link #readTo}, but leaves compressed records, append times and all damage to it. */
+    private Optional<OffsetAndTimestamp> walkTo(long timestampMs, long fromOffset) {
+        if (batch.codec().orElse(null) != CompressionCodec.UNCOMPRESSED
+                || timestampType() != TimestampType.CREATE_TIME) {
+            return Optional.empty();
+        }
+        ByteBuffer records = batch.buffer().duplicate().position(SerializedBatch.HEADER_SIZE_BYTES);
+        long baseTimestampMs = batch.kafka().baseTimestamp();
+        try {
+            for (int left = recordCount(); left > 0; left--) {
+                int size = ByteUtils.readVarint(records);
+                int end = records.position() + size;
+                records.get(); // the attributes
+                long recordMs = baseTimestampMs + ByteUtils.readVarlong(records);
+                long offset = baseOffset + ByteUtils.readVarint(records);
+                boolean fits = end >= records.position() && offset >= baseOffset && offset <= lastOffset();
+                if (!fits || records.position(end).hasRemaining() != (left > 1)) {
+                    return Optional.empty();
+                }
+                if (recordMs >= timestampMs && offset >= fromOffset) {
+                    return Optional.of(new OffsetAndTimestamp(offset, recordMs));
+                }
+            }
+            return Optional.empty();
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<OffsetAndTimestamp> readTo(long timestampMs, long fromOffset) {
         try (RecordReader reader = open()) {
             while (reader.hasNext()) {
                 OffsetAndTimestamp record = reader.nextTimestamp();

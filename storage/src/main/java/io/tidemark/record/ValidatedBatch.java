@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param logAppendTimeMs the time of the append if the topic uses LogAppendTime; otherwise empty
  * @param producer the producer and the sequence of an idempotent batch; empty for other batches
  * @param transactional whether the batch is part of a transaction
- * @param steps with offsets from 0. It lacks the last ones if all would need more memory than the batch.
+ * @param steps with offsets from 0. It ends at half the size of the batch or at 64 KiB, and is empty if nobody reads it.
  */
 public record ValidatedBatch(
         Bytes bytes,

@@ -16,6 +16,7 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +37,18 @@ final class LookupInRunTest {
     private static final int VALUE_BYTES = 16_000;
 
     private final RunTestTopic log = new RunTestTopic(1, Map.of("retention.ms", "-1"));
+    private final StoreUsageCounter usage = new StoreUsageCounter();
 
     static long[] seeds() {
         return SeededTestRunner.seeds(3);
+    }
+
+    @Test
+    void lookupInARunOnS3MakesOneGet() {
+        append(1, 2, 3, 4, 5, 6, 7, 8, 9, 1_000_000);
+
+        assertThat(offsetAt(process(/* isLocal= */ false), 9)).contains(8L);
+        assertThat(usage.reading().objectReads().gets()).isEqualTo(1);
     }
 
     @Test
@@ -117,7 +127,7 @@ final class LookupInRunTest {
 
     private Tidemark process(boolean isLocal) {
         FaultInjector store = isLocal ? new FaultInjector().local() : new FaultInjector();
-        return new Tidemark(log.objects(store), log.items(), log.environment());
+        return new Tidemark(usage.meteredKeepingLocality(log.objects(store)), log.items(), log.environment());
     }
 
     private Optional<Long> offsetAt(Tidemark process, long timeMs) {

@@ -3,6 +3,7 @@ package io.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.record.Bytes;
@@ -31,7 +32,7 @@ class OwnedLog extends TestEnvironment {
 
     /** Replaces the owner. An empty hint stands for a crash. */
     final void start(Bytes hint, long limitBytes, StoreInterceptor calls) {
-        steps = new TimeStepIndex(items(calls), limitBytes);
+        steps = new TimeStepIndex(items(calls), new MemoryBudget("time_steps", limitBytes));
         owner = new Tidemark(objects(calls), steps, environment());
         if (!hint.isEmpty()) {
             steps.load(hint);

@@ -53,7 +53,7 @@ final class RunTestTopic extends SweepEnvironment {
 
     /** Stores the batches in one object, and returns the reference to them. */
     Run upload(List<Bytes> batches) {
-        BatchValidator validator = new BatchValidator(1 << 20);
+        BatchValidator validator = new BatchValidator(1 << 20, /* notesSteps= */ true);
         List<ValidatedBatch> valid = batches.stream()
                 .map(batch -> value(validator.prepare(batch, topic.config().batchRules(), now())))
                 .toList();

@@ -195,6 +195,7 @@ final class TimeStepsTest {
         append(0, 10);
         value(log.owner.topics().delete(log.topic.name()));
         assertThat(log.steps.view(log.topic.partition(0), 10, false)).isEmpty();
+        assertThat(log.steps.memory().usedBytes()).isZero();
 
         value(log.owner.topics().createInternal(new NewTopic("events", Optional.of(1), Map.of())));
 
@@ -223,10 +224,31 @@ final class TimeStepsTest {
         for (int from = 0; from < 3 * limitBytes / 2; from += 200) {
             append(0, LongStream.range(from, from + 200).toArray());
             assertThat(log.steps.save().size()).isLessThan(limitBytes);
+            assertThat(log.steps.memory().usedBytes())
+                    .isBetween((long) log.steps.save().size(), (long) limitBytes);
         }
 
         assertThat(offsets(0, 8_000, 10_000, 11_999)).containsExactly(null, null, 10_000L, 11_999L);
         assertThat(offset(1, 5, READ_COMMITTED)).contains(0L);
+    }
+
+    @Test
+    void withTooManyPartitionsOnlyThoseThatWereWrittenLongestAgoGo() {
+        // The limit holds 21 partitions with one step each.
+        OwnedLog wide = new OwnedLog(1, 70, Map.of());
+        wide.start(Bytes.EMPTY, 8_000, StoreInterceptor.NONE);
+        for (int newest = 0; newest < 70; newest++) {
+            value(TestEnvironment.produce(wide.owner, wide.partition(newest), batch(CompressionCodec.UNCOMPRESSED, 5)));
+
+            for (int number = 0; number <= newest; number++) {
+                var answer = wide.atOnce(wide.request(number, 5, READ_COMMITTED));
+                if (number > newest - 20) {
+                    assertThat(answer).as("%d after %d", number, newest).isPresent();
+                } else if (number <= newest - 21) {
+                    assertThat(answer).as("%d after %d", number, newest).isEmpty();
+                }
+            }
+        }
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.tidemark.oracle;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.InterceptedItemStore;
@@ -46,6 +48,11 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
     static TestStores inMemory() {
         EmbeddedStore store = EmbeddedStore.inMemory();
         return new TestStores(store.objects(), store.items());
+    }
+
+    /** Returns these stores as a server sees them that owns them, and so answers lookups from steps. */
+    TestStores withSteps() {
+        return new TestStores(objects, new TimeStepIndex(items, new MemoryBudget("time_steps", 1 << 20)), access);
     }
 
     TestStores withAccess(Function<Tidemark, ComparedLog> newAccess) {

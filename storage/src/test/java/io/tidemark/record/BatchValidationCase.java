@@ -76,7 +76,8 @@ final class BatchValidationCase {
                 compressionLevel,
                 maxBatchSizeBytes,
                 segmentSizeBytes);
-        return new BatchValidator(maxInflatedBytes).prepare(raw, rules, Instant.ofEpochMilli(NOW_MS));
+        return new BatchValidator(maxInflatedBytes, /* notesSteps= */ true)
+                .prepare(raw, rules, Instant.ofEpochMilli(NOW_MS));
     }
 
     ValidatedBatch accepts(HandmadeBatchBuilder batch) {

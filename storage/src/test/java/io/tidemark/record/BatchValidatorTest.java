@@ -125,7 +125,9 @@ class BatchValidatorTest {
     @ParameterizedTest
     @ValueSource(ints = {0, BatchValidator.HIGHEST_LIMIT_BYTES + 1})
     void invalidDecompressionLimitIsRejected(int limitBytes) {
-        assertThat(new BatchValidator(BatchValidator.HIGHEST_LIMIT_BYTES)).isNotNull();
-        assertThatThrownBy(() -> new BatchValidator(limitBytes)).isInstanceOf(IllegalArgumentException.class);
+        assertThat(new BatchValidator(BatchValidator.HIGHEST_LIMIT_BYTES, /* notesSteps= */ true))
+                .isNotNull();
+        assertThatThrownBy(() -> new BatchValidator(limitBytes, /* notesSteps= */ true))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -75,7 +75,7 @@ final class ExpandingBatchTest {
                 Optional.empty(),
                 1 << 20,
                 Integer.MAX_VALUE);
-        BatchValidator validator = new BatchValidator(2 * LARGE_BYTES);
+        BatchValidator validator = new BatchValidator(2 * LARGE_BYTES, /* notesSteps= */ true);
 
         long allocated = allocatedBy(() -> assertThat(validator.prepare(batch, rules, Instant.EPOCH))
                 .isEqualTo(ResultOrError.failure(

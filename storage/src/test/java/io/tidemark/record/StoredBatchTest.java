@@ -10,12 +10,15 @@ import static io.tidemark.record.HandmadeBatchBuilder.PAYLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
 import io.tidemark.store.SeededTestRunner;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -162,6 +165,23 @@ class StoredBatchTest {
         assertThat(batch.firstAtOrAfter(201, 12)).contains(new OffsetAndTimestamp(13, 300));
         assertThat(batch.firstAtOrAfter(301, 0)).isEmpty();
         assertThat(batch.firstAtOrAfter(0, 14)).isEmpty();
+    }
+
+    @Test
+    void searchByTimestampInAPlainBatchMakesNoObjectForASkippedRecord() {
+        List<NewRecord> records = LongStream.range(0, 10_000)
+                .mapToObj(timeMs -> new NewRecord(timeMs, Optional.empty(), Optional.of(Bytes.utf8("v")), List.of()))
+                .toList();
+        StoredBatch batch = StoredBatch.at(0, BatchWriter.write(records, RAW, Optional.empty(), false));
+        ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        // The first search loads the classes.
+        assertThat(batch.firstAtOrAfter(1, 0)).isPresent();
+        long before = thread.getCurrentThreadAllocatedBytes();
+
+        Optional<OffsetAndTimestamp> found = batch.firstAtOrAfter(9_999, 0);
+
+        assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(10_000);
+        assertThat(found).contains(new OffsetAndTimestamp(9_999, 9_999));
     }
 
     @ParameterizedTest

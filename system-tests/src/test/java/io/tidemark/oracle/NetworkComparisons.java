@@ -1,10 +1,13 @@
 package io.tidemark.oracle;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.simulation.FaultInjector;
 import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -57,6 +61,33 @@ public abstract class NetworkComparisons {
         @Override
         TestStores stores() {
             return overNetwork();
+        }
+    }
+
+    @Nested
+    class ListOffsetsFromStepsOverNetwork extends ListOffsetsMatchesKafkaIT {
+        @Override
+        TestStores stores() {
+            return overNetwork().withSteps();
+        }
+
+        @Test
+        void lookupGivesTheAnswerOfKafkaWithoutAStore() {
+            FaultInjector calls = new FaultInjector();
+            KafkaAndTidemarkLog owned = new KafkaAndTidemarkLog(TestStores.inMemory()
+                    .behind(calls)
+                    .withSteps()
+                    .withAccess(overNetwork().access()));
+            String topic = owned.topicOf(RawBatch.of(100, 300), RawBatch.of(200, 400));
+            AtomicInteger reads = new AtomicInteger();
+            calls.beforeEach((call, number) -> {
+                if (call.isForObjects() || call.key().startsWith("P#")) {
+                    reads.incrementAndGet();
+                }
+            });
+
+            assertThat(owned.listOffset(topic, 301)).isEqualTo(ListOffsetsOutcome.of(3, 400));
+            assertThat(reads).hasValue(0);
         }
     }
 

@@ -251,10 +251,12 @@ final class SmallHeapSoakIT {
         return new ProduceRequest(request, (short) 9);
     }
 
+    /** Leaves out the steps, which stay as long as their records. */
     private Map<String, Double> usedBytes(URI url) {
         return Pattern.compile("(?m)^tidemark_memory_used_bytes\\{pool=\"(\\w+)\"} (.*)$")
                 .matcher(get(url, "/metrics").body())
                 .results()
+                .filter(line -> !line.group(1).equals("time_steps"))
                 .collect(Collectors.toMap(line -> line.group(1), line -> Double.valueOf(line.group(2))));
     }
 
