@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -88,6 +89,9 @@ public abstract class NetworkComparisons {
 
             assertThat(owned.listOffset(topic, 301)).isEqualTo(ListOffsetsOutcome.of(3, 400));
             assertThat(reads).hasValue(0);
+            // The steps never answer -3, which asks for the largest timestamp.
+            assertThat(owned.listOffset(topic, -3)).isEqualTo(ListOffsetsOutcome.of(3, 400));
+            assertThat(reads).hasPositiveValue();
         }
     }
 
