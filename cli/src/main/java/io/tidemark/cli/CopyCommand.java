@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.storage.StorageOptions;
@@ -43,6 +44,8 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class CopyCommand implements Callable<Integer> {
+    private static final String ERASING = "An erasure is unfinished, so the directory could keep erased bytes."
+            + " While the source runs, its maintenance removes them, usually by ";
     private static final int BAR_WIDTH = 30;
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.-]+");
 
@@ -54,6 +57,9 @@ final class CopyCommand implements Callable<Integer> {
 
     @Mixin
     TargetOptions target;
+
+    @Mixin
+    Confirmation confirmation;
 
     @Option(names = "--deep", description = "let the audit at the end read every byte of the copy")
     boolean deep;
@@ -97,7 +103,13 @@ final class CopyCommand implements Callable<Integer> {
                                 new LogCopy.Stores(written.objects(), written.items(), target.bucket()),
                                 environment,
                                 (step, total) -> bar(line, step, total))
-                        .run(deep);
+                        .run(deep, until -> {
+                            // The maintenance of a deployment removes the bytes, but no server runs on a backup.
+                            if (to instanceof StorageBackend.Directory) {
+                                line.clear();
+                                confirmation.requireConsent(ERASING + until + ".", "Copy now?");
+                            }
+                        });
             }
         }
     }

@@ -118,6 +118,22 @@ class CopyCommandIT {
     }
 
     @Test
+    void directoryGetsAnUnfinishedErasureOnlyWithConsent() throws IOException {
+        ReleasedSample.ofRelease("0.10.0", directory);
+        String from = "--data=" + directory.resolve("erasures");
+        Path copy = directory.resolve("copy");
+
+        CommandResult refused = CommandResult.of("copy", from, "--to-data=" + copy);
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err())
+                .contains("An erasure is unfinished", "A script needs --yes")
+                .containsPattern("usually by 20\\d\\d-\\d\\d-\\d\\d");
+        assertThat(AllItems.in(copy)).isEmpty();
+        assertCopies(from, "--to-data=" + copy, "--yes");
+    }
+
+    @Test
     void wrongSourceOrTargetCreatesNothing() throws IOException {
         Path old = ReleasedSample.stopped(1, directory).data();
         Path copy = directory.resolve("copy");

@@ -32,6 +32,7 @@ import io.tidemark.sweep.BucketOwnership;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
@@ -130,12 +132,17 @@ public final class LogCopy {
         this.maxKeys = maxKeys;
     }
 
+    public Summary run(boolean isDeep) {
+        return run(isDeep, until -> {});
+    }
+
     /**
      * Copies the log, or what an earlier run has left of it. The message of an exception says what to do.
      *
      * @param isDeep whether the audit reads every byte
+     * @param consent learns before the first write until when the source has erased bytes, and throws to refuse them
      */
-    public Summary run(boolean isDeep) {
+    public Summary run(boolean isDeep, Consumer<Instant> consent) {
         if (source.retry(() -> UnfinishedCopy.isIn(source.store()))) {
             throw new CopyException("The source is itself an unfinished copy. Finish that one first.");
         }
@@ -161,6 +168,7 @@ public final class LogCopy {
             // The earlier run may only be suspended.
             mark.set(mark.get().orElseThrow().fingerprint(), phase);
         } else {
+            used.erasedBytesUntil().ifPresent(consent);
             // Reading the source has taken time.
             requireUsable();
             if (phase == Phase.CLEAR || !isSameSource) {

@@ -3,6 +3,7 @@ package io.tidemark.ops.copy;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
+import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
@@ -13,6 +14,8 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.topic.PartitionId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -27,6 +30,9 @@ final class UsedObjects {
     private final String after;
     private final int maxKeys;
     private final NavigableMap<String, Boolean> keys = new TreeMap<>();
+    private long oldestSharedMs = Long.MAX_VALUE;
+    private long lastPassMs;
+    private long lastOrderMs;
 
     UsedObjects(LogItems source, String after, int maxKeys) {
         this.source = source;
@@ -41,6 +47,16 @@ final class UsedObjects {
 
     synchronized Optional<UsedObjects> nextRound() {
         return keys.size() < maxKeys ? Optional.empty() : Optional.of(new UsedObjects(source, keys.lastKey(), maxKeys));
+    }
+
+    /**
+     * Returns until when the objects usually have erased bytes, if they can have some: a pass waits for up to a day, and its tombstone
+     * stays for another. After that, an object from before the pass has them until each partition that shares it is merged.
+     */
+    synchronized Optional<Instant> erasedBytesUntil() {
+        Instant end =
+                Instant.ofEpochSecond(Math.max(lastOrderMs, lastPassMs) / 1_000).plus(2, ChronoUnit.DAYS);
+        return Optional.of(end).filter(any -> lastOrderMs > 0 || oldestSharedMs <= lastPassMs);
     }
 
     void addAll(Optional<PartitionId> owner, List<ItemWithKey> page) {
@@ -67,6 +83,7 @@ final class UsedObjects {
                 SwapItem.decode(partition, item)
                         .swap()
                         .ifPresent(swap -> add(swap.result().objectKey(partition), false));
+            case 'E' -> add(ErasureOrders.decode(partition, item));
             case 'K' ->
                 KeyFileList.decode(Optional.of(item))
                         .files()
@@ -75,10 +92,17 @@ final class UsedObjects {
         }
     }
 
-    private void add(List<BatchReferenceWithOffset> references, long neededFrom) {
+    private synchronized void add(ErasureOrders erasures) {
+        lastPassMs = Math.max(lastPassMs, erasures.progressMs());
+        erasures.where(order -> order.state() != ErasureOrders.State.FAILED)
+                .forEach(order -> lastOrderMs = Math.max(lastOrderMs, order.orderedMs()));
+    }
+
+    private synchronized void add(List<BatchReferenceWithOffset> references, long neededFrom) {
         for (BatchReferenceWithOffset each : references) {
             if (each.reference() instanceof BatchReference.InObject batch) {
                 add(batch.object().objectKey(), each.lastOffset() >= neededFrom);
+                oldestSharedMs = Math.min(oldestSharedMs, batch.timeMs());
             }
         }
     }

@@ -54,6 +54,8 @@ import io.tidemark.transaction.InitProducerIdParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -868,11 +870,11 @@ final class LogCopyTest {
         assertThat(requests.get(1)).isLessThanOrEqualTo(12 * requests.get(0));
     }
 
-    /** docs/erasing.md names this wait. */
-    @Test
-    void erasedBytesInASharedObjectArriveOnlyForTwoDays() {
-        Topic people =
-                source.create("people", 1, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "60000"));
+    /** With a short delete.retention.ms, the order ends while the other topic still uses the shared object. */
+    @ParameterizedTest
+    @ValueSource(strings = {"86400000", "60000"})
+    void erasedBytesArriveOnlyWithConsentAndOnlyForTwoDays(String deleteRetentionMs) {
+        Topic people = source.create("people", 1, Map.of("delete.retention.ms", deleteRetentionMs));
         TopicPartition person = new TopicPartition(people.name(), 0);
         source.process()
                 .produce(new ProduceRequest(
@@ -881,23 +883,37 @@ final class LogCopyTest {
                                 new PartitionBatch(person, batchOfKey(Optional.of(Bytes.utf8("secret")))),
                                 new PartitionBatch(
                                         new TopicPartition(topic.name(), 0), SweepEnvironment.batch(LARGE)))));
-        TestEnvironment.produce(source.process(), person, batchOfKey(Optional.empty()));
+        assertThat(risksOfANewCopy()).isEmpty();
+        TestEnvironment.value(source.process().erasures().erase(person, Bytes.utf8("k"), RequestDeadline.NONE));
+        assertThat(risksOfANewCopy())
+                .containsExactly(
+                        source.clock().instant().plus(DAY.multipliedBy(2)).truncatedTo(ChronoUnit.SECONDS));
         List<Boolean> hasSecret = new ArrayList<>();
+        List<Boolean> hasAsked = new ArrayList<>();
 
-        for (int hours : List.of(2, 46)) {
+        for (int hours : List.of(0, 2, 20, 26)) {
             for (int hour = 0; hour < hours; hour++) {
                 source.passes(Duration.ofHours(1));
                 source.process().maintain(DUE);
             }
-            assertThat(source.head(people.partition(0)).offsets().cleaned()).isEqualTo(2);
-            target = new SweepEnvironment(hours);
-            copy(StoreInterceptor.NONE);
+            hasAsked.add(!risksOfANewCopy().isEmpty());
             hasSecret.add(target.keys("").stream()
                     .map(key -> target.objects().get(key, 0, 1 << 20).orElseThrow())
                     .anyMatch(content -> content.utf8().contains("secret")));
         }
 
-        assertThat(hasSecret).containsExactly(true, false);
+        assertThat(hasSecret).containsExactly(true, true, true, false);
+        assertThat(hasAsked).isEqualTo(hasSecret);
+        source.append(topic, 0, LARGE);
+        assertThat(risksOfANewCopy()).isEmpty();
+    }
+
+    private List<Instant> risksOfANewCopy() {
+        target = new SweepEnvironment(2);
+        List<Instant> risks = new ArrayList<>();
+        LogCopy copy = copier(new LogCopy.Stores(source.objects(), source.items(), ""), StoreInterceptor.NONE, 5);
+        assertThat(copy.run(true, risks::add).audit().findings()).isEmpty();
+        return risks;
     }
 
     private static Bytes batchOfKey(Optional<Bytes> value) {
