@@ -5698,7 +5698,7 @@ components:
       additionalProperties: false
     Uncompared:
       description: |
-        The records that were left out only because `compare` could not read a value as a number or a time; absent if
+        The records that were left out only because `compare` could not read a value as a number or a time, or because a field lies in data that cannot be decoded; absent if
         there are none. `stats` also counts a record with a value that it cannot add or look into, and one in `too_large`. Empty and missing values do not count. Add up the pages of a read: each record counts once.
         The answer of a histogram includes the answers before it.
       type: object
@@ -5714,8 +5714,8 @@ components:
           required: [field, value, expected]
           properties:
             field: {type: string, description: "a path such as `value.amount`"}
-            value: {type: string, description: "the value as a text, or `{…}` for an inner object, or `(binary data)`"}
-            expected: {type: string, enum: [number, time], description: what the pattern has}
+            value: {type: string, description: "the value as a text, or `{…}` for an inner object, or `(binary data)`, or in parentheses why it cannot be decoded"}
+            expected: {type: string, enum: [number, time], description: "`time` if a time could not be read, otherwise `number`"}
           additionalProperties: false
       additionalProperties: false
     LostOffsets:

@@ -139,7 +139,10 @@ async function keptUnread({ path, operator, value }, { fields, findInSample }) {
   }
   // No value is both, so the API goes through the whole sample. Without its answer, only a word is certain.
   const page = await findInSample(path, `[{"compare":["=",${operand(value)},"!=",${operand(value)}]}]`);
-  const example = page ? page.uncompared?.example.value : textsAt(path, fields).find((text) => /^(?!.*(nan|inf))\p{L}\D{0,59}$/iu.test(text));
+  // An example above the field is a record that cannot be decoded, which no condition finds.
+  const example = page && !path.startsWith(`${page.uncompared?.example.field}.`)
+    ? page.uncompared?.example.value
+    : textsAt(path, fields).find((text) => /^(?!.*(nan|inf))\p{L}\D{0,59}$/iu.test(text));
   return example && `${written(path, operator, value)} also finds each value that it cannot compare, such as ${quoted(example)}.`;
 }
 

@@ -20,6 +20,7 @@ import io.tidemark.concurrent.LruCache;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.RecordFilter;
+import io.tidemark.range.Uncompared.Example;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RecordHeader;
@@ -196,7 +197,9 @@ public final class EventFilter implements RecordFilter {
                         readsKey ? decoder.decode(RecordPart.KEY, record).flatMap(Decoded::json) : Optional.empty();
                 Optional<Bytes> value =
                         readsValue ? decoder.decode(RecordPart.VALUE, record).flatMap(Decoded::json) : Optional.empty();
-                return takesShortcut && key.isEmpty() && value.isEmpty() && shortcut.rulesOut(record)
+                boolean hasSchema = (readsKey && RecordDecoder.namesSchema(RecordPart.KEY, record))
+                        || (readsValue && RecordDecoder.namesSchema(RecordPart.VALUE, record));
+                return takesShortcut && !hasSchema && shortcut.rulesOut(record)
                         ? FilterResult.NO
                         : new EventFilter(compiled, /* isForSearch= */ true, decoder, mark).test(record, key, value);
             };
@@ -299,12 +302,18 @@ public final class EventFilter implements RecordFilter {
         Findings found = new Findings();
         try {
             for (RecordPart part : List.of(RecordPart.KEY, RecordPart.VALUE)) {
-                List<Field> conditions = named(onParts, part == RecordPart.KEY ? "key" : "value");
+                String name = part == RecordPart.KEY ? "key" : "value";
+                List<Field> conditions = named(onParts, name);
                 Optional<Bytes> json = part == RecordPart.KEY ? decodedKey : decodedValue;
+                Optional<Bytes> raw = conditions.isEmpty() ? Optional.empty() : part.of(record);
                 if (json.isPresent() && !conditions.isEmpty()) {
                     testPart(conditions, json.get(), decoder.typeOf(part, record), found);
-                } else {
-                    testPart(conditions, part.of(record), found);
+                } else if (raw.isEmpty() && isForSearch) {
+                    addToNested(conditions, FilterResult.NO, found);
+                } else if (raw.isPresent() && !testPart(conditions, raw.get(), ValueType.ANY, found) && isForSearch) {
+                    decoder.whyUndecoded(part, record)
+                            .map(cause -> FilterResult.of(new Example(name, cause, "number")))
+                            .ifPresent(unread -> addToNested(conditions, unread, found));
                 }
             }
             for (Field condition : named(onParts, HEADERS)) {
@@ -349,18 +358,14 @@ public final class EventFilter implements RecordFilter {
         return named;
     }
 
-    private void testPart(List<Field> conditions, Optional<Bytes> part, Findings found) throws IOException {
-        if (part.isPresent()) {
-            testPart(conditions, part.get(), ValueType.ANY, found);
-        } else if (isForSearch) {
-            conditions.stream().filter(Nested.class::isInstance).forEach(nested -> found.add(nested, false));
-        }
+    private static void addToNested(List<Field> conditions, FilterResult result, Findings found) {
+        conditions.stream().filter(Nested.class::isInstance).forEach(nested -> found.add(nested, result));
     }
 
-    /** Tests a key, a value, or the value of a header. */
-    private void testPart(List<Field> conditions, Bytes part, ValueType type, Findings found) throws IOException {
+    /** Tests a key, a value, or the value of a header. Returns whether it has looked into JSON. */
+    private boolean testPart(List<Field> conditions, Bytes part, ValueType type, Findings found) throws IOException {
         if (conditions.isEmpty()) {
-            return;
+            return false;
         }
         spend(STEPS_PER_COMPARISON + part.size());
         try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
@@ -391,6 +396,7 @@ public final class EventFilter implements RecordFilter {
                     found.add(condition, scanned.meet(condition));
                 }
             }
+            return isJson;
         }
     }
 

@@ -110,7 +110,7 @@ final class FieldScanner {
         Optional<Bytes> decoded = withSchema.flatMap(Decoded::json);
         // A binary key can begin like the id of a schema by chance. So the whole part still has a name.
         if (withSchema.isPresent() && decoded.isEmpty() && !root.later().isEmpty()) {
-            noteUnread(name, "(cannot be decoded: " + withSchema.get().error().orElseThrow() + ")");
+            noteUnread(name, record);
             return false;
         }
         part = decoded.orElse(name.of(record).get());
@@ -126,7 +126,7 @@ final class FieldScanner {
                 addText(root, text(part));
             }
             if ((first == null || first.isScalarValue()) && !root.later().isEmpty()) {
-                noteUnread(name, text(part).strip());
+                noteUnread(name, record);
             }
             return true;
         } catch (StreamConstraintsException e) {
@@ -134,7 +134,9 @@ final class FieldScanner {
         }
     }
 
-    private void noteUnread(RecordPart name, String text) {
+    private void noteUnread(RecordPart name, StoredRecord record) {
+        String text =
+                decoder.whyUndecoded(name, record).orElseGet(() -> text(part).strip());
         if (!text.isEmpty() && !text.equals("null")) {
             unread = Optional.of(new Example(name == RecordPart.KEY ? "key" : "value", text, "number"));
         }

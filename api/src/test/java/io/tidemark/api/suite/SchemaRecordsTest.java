@@ -401,6 +401,63 @@ abstract class SchemaRecordsTest {
         assertThat(search("4711", "")).isEqualTo("13");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "value, 1, 80, (cannot be decoded: $.id: the data ends too early)",
+        "value, 4711, 02, (the registry has no schema with the id 4711)",
+        "key, 1, 80, (cannot be decoded: $.id: the data ends too early)",
+        "key, 1, 808080, (cannot be decoded: $.id: the data ends too early)",
+        "key, 7, 046575, (the registry has no schema with the id 7)"
+    })
+    void conditionOnAFieldCountsAndNamesARecordThatCannotBeDecoded(String part, int id, String hex, String cause) {
+        register("orders-value", ORDER);
+        append(Optional.of(tagged(1, "02")), tagged(1, "02"));
+        append(Optional.of(tagged(id, hex)), tagged(id, hex));
+        // Neither a text nor a small long names a schema.
+        append(Optional.of(Bytes.utf8("text")), Bytes.utf8("text"));
+        append(Optional.of(tagged(0, "000007")), tagged(0, "000007"));
+
+        for (String condition : List.of("=1", ">0", "!=2", "=x", "=null")) {
+            for (String more : List.of("", ",'stats':{}", ",'stats':{'numbers':['id']}")) {
+                JsonNode page = api.post(
+                                RECORDS + ":read", quoted("{'where':'" + part + ".id" + condition + "'" + more + "}"))
+                        .json();
+
+                assertThat(page.at("/uncompared/count").asInt()).as("%s", page).isOne();
+                assertThat(page.at("/uncompared/example/field").asText()).isEqualTo(part);
+                assertThat(page.at("/uncompared/example/value").asText()).isEqualTo(cause);
+                assertThat(page.path("too_large")).isEmpty();
+            }
+        }
+        assertThat(api.get(RECORDS + "?where=" + part + ".id=1").json().path("data"))
+                .hasSize(1);
+    }
+
+    @Test
+    void recordThatCannotBeDecodedIsNotCountedIfAnotherConditionDecides() {
+        append(Optional.of(Bytes.utf8(quoted("{'k':1}"))), tagged(7, "02"));
+
+        JsonNode ruledOut = api.post(RECORDS + ":read", quoted("{'where':'id=1 and key.k=2'}"))
+                .json();
+        JsonNode found = api.post(RECORDS + ":read", quoted("{'where':'id=1 or key.k=1'}"))
+                .json();
+
+        assertThat(ruledOut.get("data")).isEmpty();
+        assertThat(found.get("data")).hasSize(1);
+        assertThat(List.of(ruledOut, found)).noneMatch(page -> page.has("uncompared"));
+    }
+
+    @Test
+    void statsNameAMissingSchema() {
+        append(Optional.empty(), tagged(7, "02"));
+
+        JsonNode page = api.post(RECORDS + ":read", quoted("{'stats':{'numbers':['id']}}"))
+                .json();
+
+        assertThat(page.at("/uncompared/example/value").asText())
+                .isEqualTo("(the registry has no schema with the id 7)");
+    }
+
     @Test
     void matchAfterMoreUnknownSchemasThanOneAnswerAsksForIsFound() {
         register("orders-value", ORDER);

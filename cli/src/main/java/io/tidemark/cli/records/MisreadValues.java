@@ -32,6 +32,10 @@ record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
                 .add("!=")
                 .add(value);
         return newest.findInSample(condition.path(), never)
+                // An example above the field is a record that cannot be decoded, which no condition finds.
+                .filter(page -> !Condition.fullPath(condition.path())
+                        .startsWith(
+                                page.fields().at("/uncompared/example/field").asText() + "."))
                 .map(page -> page.fields().at("/uncompared/example/value"))
                 .or(() -> texts(condition)
                         .filter(text -> text.matches("(?i)(?!.*(nan|inf))\\pL\\D{0,59}"))

@@ -102,6 +102,28 @@ final class DecodedRecordsIT {
                 .contains(quoted("'decoded_value':{'type':'AVRO','schema_id':1,'data':" + DATA + "}}"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "stats", "histogram"})
+    void conditionOnAFieldNamesTheRecordsThatCannotBeDecoded(String command) {
+        write("AAAAAAGA");
+        write("AAAAEmcC");
+
+        CommandResult result = CommandResult.of(command, topic, "--where=id!=5", "--url=" + server.url());
+
+        assertThat(result.err()).contains("2 records", "(cannot be decoded: $.id: the data ends too early)");
+    }
+
+    @Test
+    void hintDoesNotSayThatAConditionFindsARecordThatCannotBeDecoded() {
+        write("AAAAAAGA");
+        write(Base64.getEncoder().encodeToString(quoted("{'id':'7'}").getBytes(UTF_8)));
+
+        assertThat(CommandResult.of("read", topic, "--where=id!=5", "--url=" + server.url())
+                        .err())
+                .contains("1 record was left out")
+                .doesNotContain("also finds");
+    }
+
     @Test
     void valueFormatHasTheStoredBytes() {
         assertThat(run("read", topic, "--format=value"))

@@ -46,6 +46,19 @@ public final class RecordDecoder {
                         .filter(decoded -> !data.mayBeLongKey(part) || hasContent(decoded)));
     }
 
+    public static boolean namesSchema(RecordPart part, StoredRecord record) {
+        return tagged(part, record).isPresent();
+    }
+
+    /** Says in parentheses why a part that names a schema has no JSON. A small long begins with the id 0, and names none. */
+    public Optional<String> whyUndecoded(RecordPart part, StoredRecord record) {
+        return tagged(part, record)
+                .filter(data -> !data.tag().equals(new SchemaTag.Id(0)))
+                .flatMap(data -> schemas.find(data.tag())
+                        .map(schema -> decode(schema, data).error().map(error -> "(cannot be decoded: " + error + ")"))
+                        .orElseGet(() -> Optional.of("(" + schemas.causeOfMiss(data.tag()) + ")")));
+    }
+
     /** Protobuf passes over unknown fields, so other bytes can seem to be an empty message. */
     private static boolean hasContent(Decoded decoded) {
         return decoded.json().filter(json -> !json.utf8().equals("{}")).isPresent();

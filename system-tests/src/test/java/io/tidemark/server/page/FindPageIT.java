@@ -143,6 +143,21 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    void recordWithoutItsSchemaIsCountedAndNoHintSaysThatItIsFound() {
+        String topic = newTopic("undecoded", 1);
+        write(topic, 0, 0, text("k"), "{'id':'7'}");
+        admin.send("POST", "topics/" + topic + "/records", "{'value':{'type':'BINARY','data':'AAAAEmcC'}}");
+        open(ADMIN, "topics/" + topic);
+
+        user.fill("Search", "id!=5");
+
+        user.sees(STATUS, "1 more could not be compared");
+        user.sees(".uncompared", "the registry has no schema with the id 4711");
+        assertThat(reasonFor(new SearchCases.Case(topic, "id!=5", "0", "", "", List.of())))
+                .isEmpty();
+    }
+
+    @Test
     void addressMeansTheSameSearchAfterOtherRecords() {
         String topic = newTopic("jobs", 1);
         write(topic, 0, 0, text("k"), "{'level':'error','message':'timeout'}");
