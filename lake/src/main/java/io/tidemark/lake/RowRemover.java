@@ -115,7 +115,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         List<DataFile> written = new ArrayList<>();
         Schema schema = metadata.schema();
         // Headers can be most of a file, so only a request with an origin reads them.
-        Schema searched = open.stream().allMatch(request -> request.origin().isEmpty())
+        Schema searched = open.stream().allMatch(request -> request.onlyFrom().isEmpty())
                 ? schema.select(COLUMNS)
                 : schema.select(
                         Stream.concat(COLUMNS.stream(), Stream.of(HEADERS)).toList());
@@ -176,7 +176,9 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
             return Stream.of(Bytes.EMPTY, key == null ? Bytes.EMPTY : Sha256.of(key.duplicate()))
                     .flatMap(hash -> byHash.getOrDefault(hash, List.of()).stream())
                     .anyMatch(each -> each.covers(row.get(at[0], Integer.class), row.get(at[1], Long.class))
-                            && (each.origin().isEmpty() || each.origin().equals(originOf(row, schema))));
+                            && each.onlyFrom()
+                                    .map(name -> name.equals(originOf(row, schema)))
+                                    .orElse(true));
         };
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -17,14 +18,21 @@ import java.util.stream.IntStream;
  * Its sort key follows from the rows, so a repeated or late request replaces no other.
  *
  * @param keyHash the SHA-256 of the key whose rows go. If it has no bytes, the rows of all keys go.
- * @param origin the topic whose dead letters go, or empty for all rows. A row that is no letter comes from the table's own topic.
+ * @param origin the topic whose dead letters go. Without it, or with an empty name, all rows go. A row that is no letter
+ *     comes from the table's own topic.
  * @param from the first offset that goes
  * @param ends for each partition, the first offset that stays. An empty list means all offsets of all partitions.
  * @param cursor the data files up to this place have none of the rows; empty before the first file
  * @param snapshot the sequence number of the snapshot for which the cursor holds
  */
 public record RowRemoval(
-        TopicId topic, Bytes keyHash, String origin, long from, List<Long> ends, String cursor, long snapshot) {
+        TopicId topic,
+        Bytes keyHash,
+        Optional<String> origin,
+        long from,
+        List<Long> ends,
+        String cursor,
+        long snapshot) {
     /** The cursor of a request that has read all files with its offsets. It sorts after each place. */
     public static final String DONE = "~";
 
@@ -33,11 +41,16 @@ public record RowRemoval(
         List<Long> ends = IntStream.rangeClosed(0, id.partition())
                 .mapToObj(partition -> partition == id.partition() ? end : 0)
                 .toList();
-        return new RowRemoval(id.topic(), keyHash, "", from, ends, "", 0);
+        return new RowRemoval(id.topic(), keyHash, Optional.empty(), from, ends, "", 0);
     }
 
     public boolean covers(int partition, long offset) {
         return ends.isEmpty() || (partition < ends.size() && offset >= from && offset < ends.get(partition));
+    }
+
+    /** Returns the only topic whose rows go, or empty if the origin of a row does not matter. */
+    public Optional<String> onlyFrom() {
+        return origin.filter(name -> !name.isEmpty());
     }
 
     public boolean isDone() {
@@ -49,7 +62,8 @@ public record RowRemoval(
     }
 
     public ItemKey key() {
-        Bytes rows = Bytes.concat(List.of(keyHash, Bytes.utf8(origin + ":" + from + ":" + TableItem.text(ends))));
+        String source = origin.map(name -> name + ":").orElse("");
+        Bytes rows = Bytes.concat(List.of(keyHash, Bytes.utf8(source + from + ":" + TableItem.text(ends))));
         String id = HexFormat.of().formatHex(Sha256.of(rows.asByteBuffer()).toByteArray(), 0, 16);
         return new ItemKey(TableItem.PARTITION_KEY, "#" + topic + "#" + id);
     }
@@ -59,10 +73,9 @@ public record RowRemoval(
     }
 
     public Item encode() {
-        return new ItemBuilder()
-                .set("hash", ItemValue.of(keyHash))
-                .set("origin", ItemValue.of(origin))
-                .set("from", ItemValue.of(from))
+        ItemBuilder item = new ItemBuilder().set("hash", ItemValue.of(keyHash));
+        origin.ifPresent(name -> item.set("origin", ItemValue.of(name)));
+        return item.set("from", ItemValue.of(from))
                 .set("ends", ItemValue.of(TableItem.text(ends)))
                 .set("cursor", ItemValue.of(cursor))
                 .set("snapshot", ItemValue.of(snapshot))
@@ -73,7 +86,7 @@ public record RowRemoval(
         AttributeReader read = ItemFormatVersion.read("removal of rows of the topic " + topic, item);
         Bytes hash = read.bytes("hash");
         List<Long> ends = TableItem.offsets(read.text("ends"));
-        String origin = read.text("origin");
+        Optional<String> origin = item.attribute("origin").map(value -> read.text("origin"));
         return new RowRemoval(
                 topic, hash, origin, read.number("from"), ends, read.text("cursor"), read.number("snapshot"));
     }

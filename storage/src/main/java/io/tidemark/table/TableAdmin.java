@@ -128,7 +128,8 @@ public final class TableAdmin {
         Optional<StoredTable> found = tableOf(name).filter(table -> !table.dropping());
         Bytes hash = Sha256.of(key.asByteBuffer());
         List<Long> own = found.flatMap(table -> live.filter(table::belongsTo)).isPresent() ? ends : List.of();
-        found.ifPresent(table -> registry.request(new RowRemoval(table.topicId(), hash, origin, 0, own, "", 0)));
+        found.ifPresent(
+                table -> registry.request(new RowRemoval(table.topicId(), hash, Optional.of(origin), 0, own, "", 0)));
         return found;
     }
 

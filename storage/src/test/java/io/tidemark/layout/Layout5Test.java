@@ -79,6 +79,16 @@ final class Layout5Test {
     }
 
     @Test
+    void rowRemovalWithAnOriginKeepsItsKey() {
+        StoredItemExample golden = StoredItemExample.read(5, "row-removal-with-origin.txt");
+        RowRemoval removal = RowRemoval.decode(PARTITION.topic(), golden.item());
+
+        assertThat(removal.origin()).contains("");
+        assertThat(removal.onlyFrom()).isEmpty();
+        assertThat(new StoredItemExample(removal.key(), removal.encode())).isEqualTo(golden);
+    }
+
+    @Test
     void swapMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read(5, "swap.txt");
         SwapItem item = new SwapItem(
