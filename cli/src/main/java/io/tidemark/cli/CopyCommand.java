@@ -45,7 +45,8 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class CopyCommand implements Callable<Integer> {
     private static final String ERASING = "An erasure is unfinished, so the directory could keep erased bytes."
-            + " While the source runs, its maintenance removes them, usually by ";
+            + " Only a log that runs removes them, usually by %s, or later with a high delete.retention.ms."
+            + " A restored table and a stopped server's directory keep them.";
     private static final int BAR_WIDTH = 30;
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.-]+");
 
@@ -107,7 +108,7 @@ final class CopyCommand implements Callable<Integer> {
                             // The maintenance of a deployment removes the bytes, but no server runs on a backup.
                             if (to instanceof StorageBackend.Directory) {
                                 line.clear();
-                                confirmation.requireConsent(ERASING + until + ".", "Copy now?");
+                                confirmation.requireConsent(ERASING.formatted(until), "Copy now?");
                             }
                         });
             }
