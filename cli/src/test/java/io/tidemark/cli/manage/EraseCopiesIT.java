@@ -318,7 +318,7 @@ final class EraseCopiesIT {
     private List<String> originsIn(TestEnvironment log, String name) {
         TableRegistry tables = log.process().tables();
         return tables.removals(tables.find(new TopicName(named(name))).orElseThrow()).stream()
-                .map(request -> request.origin().replace(topic, "TOPIC"))
+                .map(request -> request.origin().orElseThrow().replace(topic, "TOPIC"))
                 .toList();
     }
 
