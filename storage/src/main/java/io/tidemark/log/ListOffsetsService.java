@@ -76,8 +76,11 @@ public final class ListOffsetsService {
     }
 
     private static Set<TopicPartition> duplicatesOf(ListOffsetsRequest request) {
-        return DuplicatePartitionInRequestCheck.of(
-                request.partitions().stream().map(OffsetQuery::partition).toList());
+        List<OffsetQuery> all = request.partitions();
+        return all.size() == 1
+                ? Set.of()
+                : DuplicatePartitionInRequestCheck.of(
+                        all.stream().map(OffsetQuery::partition).toList());
     }
 
     private Optional<Answer> fromSteps(ListOffsetsRequest request, OffsetQuery entry, PartitionId partition) {

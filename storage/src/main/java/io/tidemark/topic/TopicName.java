@@ -3,7 +3,6 @@ package io.tidemark.topic;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * A valid topic name: 1 to 249 characters of {@code [A-Za-z0-9._-]}, but not "." or "..".
@@ -15,8 +14,6 @@ public record TopicName(String value) implements Comparable<TopicName> {
 
     private static final Set<String> INTERNAL =
             Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
-
-    private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9._-]{1," + MAX_LENGTH + "}");
 
     /**
      * Creates a name from trusted text. Use {@link #parse} for names from clients.
@@ -61,7 +58,13 @@ public record TopicName(String value) implements Comparable<TopicName> {
     }
 
     private static boolean isValid(String value) {
-        return VALID.matcher(value).matches() && !value.equals(".") && !value.equals("..");
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (c > 'z' || !(Character.isLetterOrDigit(c) || c == '.' || c == '_' || c == '-')) {
+                return false;
+            }
+        }
+        return !value.isEmpty() && value.length() <= MAX_LENGTH && !value.equals(".") && !value.equals("..");
     }
 
     @Override

@@ -20,6 +20,9 @@ final class KafkaTopicNameTest {
         List<String> names =
                 new ArrayList<>(List.of("", " ", ".", "..", "...", "a", "_", "-", ".a", "a.", "a b", "a/b"));
         names.addAll(List.of("A1.b_c-D", "é", "٣", "a\n", "a\u0000", "a:b", "a,b", "__consumer_offsets"));
+        for (char letter = 0; letter < 256; letter++) {
+            names.add("a" + letter);
+        }
         for (int length = 248; length <= 250; length++) {
             names.add("x".repeat(length));
         }

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Exhaustive;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.store.ConditionWaiter;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -97,6 +101,42 @@ final class RequestMemoryIT {
             }
 
             assertThat(client.receive(header).errorCounts()).isEqualTo(Map.of(Errors.MESSAGE_TOO_LARGE, 2));
+        }
+    }
+
+    /** The requests have many sizes, so reads end at all places of a request. */
+    @Test
+    void requestsThatArriveInOnePieceAreAnsweredInOrder() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        List<RequestHeader> headers = new ArrayList<>();
+        for (int i = 0; i < 600; i++) {
+            headers.add(new RequestHeader(ApiKeys.API_VERSIONS, (short) 0, "c".repeat(i % 3 == 0 ? i % 700 : 1), i));
+            bytes.writeBytes(RawClient.withSize(API_VERSIONS.serializeWithHeader(headers.get(i))));
+        }
+        try (RawClient client = new RawClient(server.port())) {
+            client.send(bytes.toByteArray());
+
+            for (RequestHeader header : headers) {
+                assertThat(client.receive(header).errorCounts()).containsOnlyKeys(Errors.NONE);
+            }
+        }
+    }
+
+    @Test
+    void requestThatIsSplitAtAnyByteIsAnsweredAfterTheOneBefore() throws IOException {
+        RequestHeader header = RawClient.header(ApiKeys.API_VERSIONS, 0);
+        byte[] one = RawClient.withSize(API_VERSIONS.serializeWithHeader(header));
+        try (RawClient client = new RawClient(server.port())) {
+            for (int cut = 1; cut <= one.length; cut++) {
+                client.send(ByteBuffer.allocate(one.length + cut)
+                        .put(one)
+                        .put(one, 0, cut)
+                        .array());
+                assertThat(client.receive(header).errorCounts()).containsOnlyKeys(Errors.NONE);
+
+                client.send(Arrays.copyOfRange(one, cut, one.length));
+                assertThat(client.receive(header).errorCounts()).containsOnlyKeys(Errors.NONE);
+            }
         }
     }
 

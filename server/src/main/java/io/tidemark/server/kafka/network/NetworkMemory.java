@@ -8,10 +8,9 @@ import java.util.List;
 record NetworkMemory(
         MemoryBudget smallRequests, MemoryBudget largeRequests, MemoryBudget parsedRequests, ResponseMemory responses) {
     static NetworkMemory of(NetworkLimits limits) {
+        long smallBytes = RequestMemoryPool.BYTES_PER_CONNECTION - PlaintextChannels.READ_AHEAD_BYTES;
         return new NetworkMemory(
-                new MemoryBudget(
-                        "kafka_small_requests",
-                        (long) RequestMemoryPool.BYTES_PER_CONNECTION * limits.maxConnections()),
+                new MemoryBudget("kafka_small_requests", smallBytes * limits.maxConnections()),
                 new MemoryBudget("kafka_large_requests", limits.maxReceivedBytes()),
                 limits.heap().newBudget(ServerPool.KAFKA_PARSED_REQUESTS),
                 new ResponseMemory(

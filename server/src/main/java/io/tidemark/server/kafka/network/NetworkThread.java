@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
@@ -44,7 +45,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private final Optional<SecureChannels> tls;
     private final NetworkLimits limits;
     private final Time time;
-    private final Metrics metrics = new Metrics();
+    private final Metrics metrics = unrecordedMetrics();
     private final NetworkMemory budgets;
     private final RequestMemoryPool memory;
     private final Selector selector;
@@ -89,6 +90,15 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 tls.isPresent() ? tls.get() : PlaintextChannels.create(limits),
                 memory,
                 new LogContext());
+    }
+
+    /** Nobody reads the metrics of Kafka's selector. It finds its busiest sensors here, at a level that records nothing. */
+    static Metrics unrecordedMetrics() {
+        Metrics metrics = new Metrics();
+        for (String name : List.of("select-time:", "io-time:", "bytes-received:", "responses-received:")) {
+            metrics.sensor(name, Sensor.RecordingLevel.DEBUG);
+        }
+        return metrics;
     }
 
     /** Returns the memory that requests and responses hold. */

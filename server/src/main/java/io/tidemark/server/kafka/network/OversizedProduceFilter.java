@@ -67,14 +67,19 @@ final class OversizedProduceFilter {
             return 0;
         }
         if (ready.hasRemaining()) {
-            int count = Math.min(ready.remaining(), target.remaining());
-            target.put(ready.slice(ready.position(), count));
-            ready.position(ready.position() + count);
-            return count;
+            return move(ready, target);
         }
         // Kafka's selector asks for exactly the rest of the request.
         int count = socket.read(target);
         unread -= Math.max(0, count);
+        return count;
+    }
+
+    /** Moves as many bytes as fit, and returns their number. */
+    static int move(ByteBuffer source, ByteBuffer target) {
+        int count = Math.min(source.remaining(), target.remaining());
+        target.put(source.slice(source.position(), count));
+        source.position(source.position() + count);
         return count;
     }
 

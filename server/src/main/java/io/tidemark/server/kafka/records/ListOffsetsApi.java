@@ -57,9 +57,11 @@ public final class ListOffsetsApi {
         for (ListOffsetsTopic topic : request.topics()) {
             ResultOrError<TopicName> name = source.entries().topic(topic.name());
             names.add(name);
-            topic.partitions().stream()
-                    .filter(partition -> isSupported(request, partition))
-                    .forEach(partition -> name.map(found -> entries.add(entry(found, partition))));
+            for (ListOffsetsPartition partition : topic.partitions()) {
+                if (name instanceof ResultOrError.Success<TopicName> valid && isSupported(request, partition)) {
+                    entries.add(entry(valid.value(), partition));
+                }
+            }
         }
         var lookups = new io.tidemark.log.ListOffsetsRequest(
                 IsolationAndEpochParser.isolation(request.data().isolationLevel()), false, entries);
