@@ -5,6 +5,7 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailSealer;
+import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -32,9 +33,7 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
                 .forEach(
                         partitions,
                         partition -> Optional.ofNullable(first.get(partition))
-                                .filter(head -> !head.tail().isEmpty())
-                                .ifPresent(
-                                        head -> new TailSealer(heads, environment.executor()).seal(partition, head)));
+                                .ifPresent(head -> sealAll(heads, partition, head)));
         for (List<MaintenanceStepInput> jobs = jobs(topic, partitions);
                 !jobs.isEmpty();
                 jobs = jobs(topic, partitions)) {
@@ -47,6 +46,17 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
                                             : result));
                 }
             });
+        }
+    }
+
+    /** A seal takes only a part of the tail if a stopped one has left a shorter page. */
+    private void sealAll(PartitionHeadStore heads, PartitionId partition, PartitionHead first) {
+        TailSealer sealer = new TailSealer(heads, environment.executor());
+        PartitionHead head = first;
+        while (!head.tail().isEmpty()
+                && head.offsets().sealed() < first.offsets().high()
+                && sealer.seal(partition, head) instanceof ConditionalWriteResult.Applied<PartitionHead> sealed) {
+            head = sealed.item();
         }
     }
 

@@ -5,6 +5,7 @@ import static io.tidemark.range.RangeTestTopic.times;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.GapWriter;
 import io.tidemark.partition.PartitionHeadStore;
@@ -15,6 +16,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +98,19 @@ final class RestoredLogTest {
                                         snapshot, new PartitionCursor(1, jump, jump + 5, 0), TimeRange.ALL))
                         .orElseThrow())
                 .isCloseTo(log.head(partition).sizeBytes() / 2, within(1L));
+    }
+
+    @Test
+    void backupFromTheMiddleOfASealGetsItsGapInOneRun() {
+        PartitionId partition = log.topic.partition(1);
+        BatchReferencePage page = new BatchReferencePage(0, log.head(partition).tail());
+        log.items().put(BatchReferencePage.key(partition, 0), page.encode(), List.of());
+        log.append(1, 1, 60);
+        GapWriter gaps = new GapWriter(log.objects(), log.items(), log.environment());
+
+        gaps.mergeAll(log.topic, List.of(partition));
+
+        assertThat(gaps.dropUpTo(partition, 9).ranges()).containsExactly(new DroppedOffsets.Range(6, 9));
     }
 
     @Test
