@@ -5,6 +5,7 @@ import io.tidemark.cli.client.Output;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,6 +34,12 @@ final class AppendedOutput {
 
     boolean isEmptyFile() {
         return file.isPresent() && size() == 0;
+    }
+
+    boolean goesTo(Path other) throws IOException {
+        return file.isPresent()
+                && Files.exists(other)
+                && Files.isSameFile(file.get().path(), other);
     }
 
     boolean isPipe() {
@@ -111,7 +118,7 @@ final class AppendedOutput {
         }
     }
 
-    private long size() {
+    long size() {
         try {
             return file.isPresent() ? file.get().channel().size() : 0;
         } catch (IOException e) {

@@ -29,12 +29,19 @@ final class CursorFile implements AutoCloseable {
     private final Path path;
     private final FileChannel lock;
 
-    CursorFile(Path typed) {
+    CursorFile(Path typed, AppendedOutput output) {
         this.typed = typed;
         try {
             this.path = Files.exists(typed) ? typed.toRealPath() : typed.toAbsolutePath();
             if (Files.exists(path) && !Files.isRegularFile(path)) {
                 throw new CommandFailure("--cursor-file needs an ordinary file, and " + typed + " is none.");
+            }
+            if (output.goesTo(path) || output.goesTo(sibling(".new")) || output.goesTo(sibling(".lock"))) {
+                throw new CommandFailure("The output goes into the cursor file " + typed + ". Name another file.");
+            }
+            if (Files.exists(path) && Files.size(path) == 0 && output.size() > 0) {
+                throw new CommandFailure("The cursor file " + typed + " is empty, but the output file is not, so its"
+                        + " records could come twice. To start from the beginning, delete the cursor file.");
             }
             this.lock = FileChannel.open(sibling(".lock"), CREATE, WRITE);
             if (!tryLock()) {

@@ -63,7 +63,7 @@ final class ReadPlace implements AutoCloseable {
             PrintWriter err) {
         this.err = err;
         this.output = output;
-        this.file = new CursorFile(path);
+        this.file = new CursorFile(path, output);
         try {
             Optional<ObjectNode> saved = file.read();
             Map<String, String> typed = options.apply(

@@ -200,6 +200,32 @@ class CursorFileIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"orders.cursor", "orders.cursor.new", "orders.cursor.lock"})
+    void outputThatIsAFileOfTheCursorIsRefused(String name) throws IOException {
+        Files.createSymbolicLink(export.out(), Files.createFile(directory.resolve(name)));
+
+        CommandResult refused = export.run(VALUES);
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.out()).isEmpty();
+        assertThat(refused.err()).contains("The output goes into the cursor file");
+    }
+
+    @Test
+    void emptyCursorFileBeginsOnlyAnEmptyOutput() throws IOException {
+        Files.createFile(export.cursor());
+        CommandResult first = export.run(VALUES);
+        Files.writeString(export.cursor(), "");
+
+        CommandResult second = export.run(VALUES);
+
+        assertThat(first).isEqualTo(new CommandResult(0, command("read", topic, VALUES), ""));
+        assertThat(second.status()).isEqualTo(1);
+        assertThat(second.out()).isEqualTo(first.out());
+        assertThat(second.err()).contains("orders.cursor is empty, but the output file is not");
+    }
+
     @Test
     @Exhaustive
     void processWhoseFileCannotGrowCutsItBack() throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.client.NewRecord;
@@ -18,6 +19,7 @@ import io.tidemark.client.TopicRecord;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -401,7 +403,8 @@ class LargeReadsIT {
 
     @Test
     void secondCommandWithTheSameCursorFileIsRefused() {
-        try (CursorFile held = new CursorFile(directory.resolve("cursor"))) {
+        AppendedOutput nowhere = new AppendedOutput(new Output(OutputStream.nullOutputStream()));
+        try (CursorFile held = new CursorFile(directory.resolve("cursor"), nowhere)) {
             assertThat(resume("events").err())
                     .contains("Another command is reading with the cursor file " + held.name());
         }
