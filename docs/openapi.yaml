@@ -720,7 +720,7 @@ paths:
         | 40901 | the check has read as much as one page of a search; no record below `offset` counts | send the same entries with that offset, which is always higher |
         | 40902 | the topic has another id | read again |
         | 41601 | the partition ends at `offset`, below that of the condition, or a restore has dropped records below that of the condition | read again |
-        | 41602 | the partition begins at `offset`, above that of the condition | read again |
+        | 41602 | the partition begins at `offset`, above that of the condition | read again, or give that offset if the deleted records do not count |
         | 50301 | the record at `offset` may count, but a transaction at or before it is open | send the same request |
         | 50302 | other writes came first 20 times, or the time ran out | send the same request |
         | 50303 | the outcome is unknown; `kafka_error` is REQUEST_TIMED_OUT | send the same request with the same idempotency key |

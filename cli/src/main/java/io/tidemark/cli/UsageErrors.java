@@ -145,6 +145,8 @@ final class UsageErrors {
     }
 
     private static String unknown(String word, CommandLine command) {
+        boolean mayBeAValue = word.startsWith("-") && command.getCommandName().equals("write");
+        String hint = mayBeAValue ? ". Put -- before a VALUE that begins with -" : "";
         if (word.matches("(?s)-\\D.*")) {
             String option = word.split("=", 2)[0];
             return "unknown option " + option
@@ -153,14 +155,15 @@ final class UsageErrors {
                             .filter(label -> label.equals(PLAIN_ARGUMENTS.get(option)))
                             .map(label -> ". Give " + label + " without it")
                             .findFirst()
-                            .orElseGet(() -> question(nearestOption(option, command)));
+                            .or(() -> nearestOption(option, command).map(name -> question(Optional.of(name))))
+                            .orElse(hint);
         }
         if (command.getCommandSpec().positionalParameters().stream()
                 .anyMatch(list -> list.typeInfo().isMap())) {
             return word + " is not NAME=VALUE";
         }
         return command.getSubcommands().isEmpty()
-                ? "unexpected argument " + word
+                ? "unexpected argument " + word + hint
                 : "unknown command " + word
                         + question(nearestCommand(word, command).map(name -> '"' + name + '"'));
     }

@@ -31,6 +31,9 @@ final class UsageErrorsTest {
         read -t orders                     | tidemark read         | unknown option -t. Give TOPIC without it
         topics configure a -c segment.ms=1 | tidemark topics configure | unknown option -c. Give NAME=VALUE without it
         read orders -x                     | tidemark read         | unknown option -x
+        write orders -5°                   | tidemark write        | unexpected argument -5°. Put -- before a VALUE that begins with -
+        write orders -x                    | tidemark write        | unknown option -x. Put -- before a VALUE that begins with -
+        write orders --kye=a               | tidemark write        | unknown option --kye. Did you mean --key?
         read orders more                   | tidemark read         | unexpected argument more
         read                               | tidemark read         | TOPIC is missing
         read orders -n                     | tidemark read         | --limit needs a value

@@ -114,7 +114,9 @@ public final class WriteConditionJson {
                 new HttpError(
                         41602,
                         lead + " begins at offset " + offset + ", above that of the condition. Nobody can know what"
-                                + " the deleted records were. Read again.");
+                                + " the deleted records were. Read again. If you accept that they do not count, give that"
+                                + " offset: --if-end " + offset + " in the command, and " + (offset - 1)
+                                + " in a client.");
         };
         return ApiReply.json(
                         error.status(),

@@ -105,7 +105,12 @@ public final class ApiClient implements Cluster {
 
     /** Returns a client for a command that has had its first answer. It waits out a minute of temporary errors. */
     public ApiClient patient() {
-        return new ApiClient(this, retrier.with(FOR_AN_OUTAGE), OUTAGE_TIME);
+        return new ApiClient(this, retrier.with(FOR_AN_OUTAGE, /* hasAnswered= */ true), OUTAGE_TIME);
+    }
+
+    /** Works like {@link #patient}, but fails at once as long as the URL has never answered. */
+    public ApiClient patientAfterContact() {
+        return new ApiClient(this, retrier.with(FOR_AN_OUTAGE, retrier.hasAnswered()), OUTAGE_TIME);
     }
 
     /** Returns a client that throws {@link ApiOutage} at the first temporary error. */
@@ -186,10 +191,11 @@ public final class ApiClient implements Cluster {
     @Override
     public Problem problemOf(RuntimeException failure) {
         boolean isTemporary = failure instanceof ApiOutage;
+        boolean mayHaveApplied = !(failure instanceof ApiOutage outage) || outage.mayHaveApplied;
         String message = String.valueOf(failure.getMessage());
         return (isTemporary ? failure.getCause() : failure) instanceof ApiRefusal refusal
                 ? new Problem(message, refusal.status(), refusal.body(), isTemporary, refusal.mayHaveApplied)
-                : new Problem(message, 0, MissingNode.getInstance(), isTemporary, true);
+                : new Problem(message, 0, MissingNode.getInstance(), isTemporary, mayHaveApplied);
     }
 
     @Override
@@ -204,7 +210,7 @@ public final class ApiClient implements Cluster {
 
     /** Sends a call once, with a path from the root. Returns the answer, also an error of Tidemark other than 401. */
     public ApiReply relay(ApiCall call) {
-        Answer answer = answerOf(retrier.sendOnce(request(root, call), ATTEMPT_TIME));
+        Answer answer = answerOf(retrier.sendOnce(request(root, call), ATTEMPT_TIME), /* mayHaveApplied= */ true);
         if (!answer.isSuccess()) {
             ApiRefusal refusal = refusal(root, call, answer, /* mayHaveApplied= */ false);
             if (answer.status() == 401 || refusal.isFromGateway()) {
@@ -291,7 +297,7 @@ public final class ApiClient implements Cluster {
             outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
             mayHaveApplied |= outcome.mayHaveApplied();
         }
-        Answer answer = answerOf(outcome);
+        Answer answer = answerOf(outcome, mayHaveApplied);
         if (isResult.test(answer)) {
             return answer.body();
         }
@@ -316,13 +322,13 @@ public final class ApiClient implements Cluster {
                 call.isRepeatable());
     }
 
-    private Answer answerOf(Outcome outcome) {
+    private Answer answerOf(Outcome outcome, boolean mayHaveApplied) {
         if (outcome.isTemporary()) {
             requireNoInterrupt();
         }
         outcome.problem().ifPresent(problem -> {
             throw problem instanceof IOException broken
-                    ? unreachable(broken)
+                    ? unreachable(broken, mayHaveApplied)
                     : new CommandFailure(String.valueOf(problem.getMessage()));
         });
         return outcome.answer().orElseThrow();
@@ -380,19 +386,19 @@ public final class ApiClient implements Cluster {
         }
     }
 
-    private CommandFailure unreachable(IOException problem) {
+    private CommandFailure unreachable(IOException problem, boolean mayHaveApplied) {
         if (problem instanceof HttpTransport.ProxyException) {
-            return new ApiOutage(String.valueOf(problem.getMessage()));
+            return new ApiOutage(String.valueOf(problem.getMessage()), mayHaveApplied);
         }
         if (problem instanceof SocketTimeoutException) {
-            return new ApiOutage(base + " gave " + problem.getMessage()
-                    + ". It may be starting or overloaded. The last request may have taken effect.");
+            String advice = ". It may be starting or overloaded. The last request may have taken effect.";
+            return new ApiOutage(base + " gave " + problem.getMessage() + advice, mayHaveApplied);
         }
         if (problem instanceof ConnectException) {
             String advice = peer == Peer.OTHER_REGISTRY
                     ? "Check the URL of the other registry."
                     : "Start one with \"tidemark local\" in another terminal, or name one with --url or TIDEMARK_URL.";
-            return new ApiOutage("No server answers at " + base + ". " + advice);
+            return new ApiOutage("No server answers at " + base + ". " + advice, mayHaveApplied);
         }
         if (problem instanceof SSLException handshake) {
             return new CommandFailure(
@@ -403,11 +409,9 @@ public final class ApiClient implements Cluster {
                                     + handshake.getMessage()
                             : trust.explain(base, handshake));
         }
-        return retrier.hasAnswered()
-                ? new ApiOutage("The connection to " + base + " broke ("
-                        + Objects.requireNonNullElse(problem.getMessage(), "it ended early")
-                        + "). The last request may have taken effect.")
-                : strangeAnswer();
+        String reason = Objects.requireNonNullElse(problem.getMessage(), "it ended early");
+        String text = "The connection to " + base + " broke (" + reason + "). The last request may have taken effect.";
+        return retrier.hasAnswered() ? new ApiOutage(text, mayHaveApplied) : strangeAnswer();
     }
 
     @Override

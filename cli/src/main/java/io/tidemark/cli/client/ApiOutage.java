@@ -4,13 +4,17 @@ package io.tidemark.cli.client;
 public final class ApiOutage extends CommandFailure {
     private static final long serialVersionUID = 1L;
 
-    ApiOutage(String message) {
+    /** Whether any attempt of the request may have had an effect. */
+    final boolean mayHaveApplied;
+
+    ApiOutage(String message, boolean mayHaveApplied) {
         super(message);
+        this.mayHaveApplied = mayHaveApplied;
     }
 
     /** The last answer becomes the cause. */
     ApiOutage(ApiRefusal last) {
-        super(String.valueOf(last.getMessage()));
+        this(String.valueOf(last.getMessage()), last.mayHaveApplied);
         initCause(last);
     }
 }

@@ -24,8 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -106,7 +109,13 @@ public final class WriteCommand implements Callable<Integer> {
     private ApiClient api;
     private LineWriter writer;
     private long waitingBytes;
-    private long written;
+    private Progress progress;
+    private volatile boolean isStopped;
+
+    /** All lines up to this one are stored, and none after {@link #lastPossible}. A shutdown hook reads both. */
+    private volatile long written;
+
+    private volatile long lastPossible;
 
     @Override
     public Integer call() {
@@ -129,20 +138,66 @@ public final class WriteCommand implements Callable<Integer> {
         partition.ifPresent(number -> record.put("partition_id", number));
         time.ifPresent(
                 text -> record.put("timestamp", times.parse("--time", text).toString()));
-        api = connection.connect();
+        api = connection.connect().patientAfterContact();
         writer = new LineWriter(api, ApiCall.topicPath(topic), this::warn);
         if (format.tombstone) {
             warn("a tombstone reaches one partition. \"tidemark erase\" finds all that have the key.");
         }
-        if (readsLines()) {
-            writeLines(record);
-        } else {
-            add(record, Bytes.utf8(String.join(" ", words)));
+        progress = new Progress(spec.commandLine().getErr());
+        Thread onStop = new Thread(this::stop, "count");
+        Runtime.getRuntime().addShutdownHook(onStop);
+        try {
+            if (readsLines()) {
+                writeLines(record);
+            } else {
+                add(record, Bytes.utf8(String.join(" ", words)));
+            }
+            return ifEnd.isPresent() ? sendOnCondition(ifEnd.get()) : sendRest();
+        } catch (CommandFailure e) {
+            throw count().isEmpty()
+                    ? e
+                    : new CommandFailure((e.getMessage() + e.hint()).replaceFirst("(?<![.?])$", ".") + count());
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(onStop);
+            } catch (IllegalStateException processIsEnding) {
+                // The hook prints the count.
+            }
         }
-        if (ifEnd.isPresent()) {
-            return sendOnCondition(ifEnd.get());
+    }
+
+    /** After a signal, waits up to 5 seconds for the answer that makes the count exact. */
+    private void stop() {
+        isStopped = true;
+        for (int i = 0; i < 500 && lastPossible > written; i++) {
+            LockSupport.parkNanos(10_000_000);
         }
+        progress.clear();
+        warn("Stopped." + count());
+    }
+
+    /** A count that is not exact has other words, so that a script cannot take it for an exact one. */
+    private String count() {
+        long certain = written;
+        long last = lastPossible;
+        if (!readsLines()) {
+            return certain > 0 ? " The record is stored." : last > 0 ? " The record may be stored." : "";
+        }
+        String open = last == certain + 1 ? "Line " + last : "Lines " + (certain + 1) + " to " + last;
+        return last <= certain
+                ? " Lines written: " + certain + "."
+                : " Lines written for certain: " + certain + ". " + open + " may be stored too.";
+    }
+
+    private int sendRest() {
         send();
+        Stream.concat(headers.stream().map("-H"::concat), format.key.stream().map("-k"::concat))
+                .filter(word -> written == 0
+                        && spec.commandLine().getParseResult().originalArgs().contains(word))
+                .forEach(word -> {
+                    String cure = ", and the input is empty. Put -- before a VALUE that begins with -";
+                    throw new ParameterException(spec.commandLine(), word + " is read as an option" + cure);
+                });
         Output.of(spec).println(summary());
         return ExitCode.OK;
     }
@@ -162,7 +217,7 @@ public final class WriteCommand implements Callable<Integer> {
     /** Sends what it has whenever the input pauses, so that a slow stream is not held back. */
     private void writeLines(ObjectNode record) {
         InputLines lines = new InputLines(System.in);
-        try (Progress progress = new Progress(spec.commandLine().getErr())) {
+        try {
             for (Optional<Bytes> line = lines.next(); line.isPresent(); line = lines.next()) {
                 add(record, line.get());
                 if (!lines.isReady()) {
@@ -174,9 +229,8 @@ public final class WriteCommand implements Callable<Integer> {
             }
         } catch (IOException e) {
             throw new CommandFailure("Standard input cannot be read: " + e.getMessage());
-        } catch (CommandFailure e) {
-            throw new CommandFailure(
-                    (e.getMessage() + e.hint()).replaceFirst("(?<![.?])$", ".") + " Lines written: " + written + ".");
+        } finally {
+            progress.clear();
         }
     }
 
@@ -210,14 +264,8 @@ public final class WriteCommand implements Callable<Integer> {
         }
         List<Failure> failures = store(() -> writer.storeAll(waiting));
         if (!failures.isEmpty()) {
-            written = failures.stream()
-                            .mapToLong(failure -> failure.line().number())
-                            .min()
-                            .orElseThrow()
-                    - 1;
             throw explain(failures);
         }
-        written += waiting.size();
         waiting.clear();
         waitingBytes = 0;
     }
@@ -233,12 +281,12 @@ public final class WriteCommand implements Callable<Integer> {
         if (!failures.isEmpty()) {
             Problem problem = failures.get(0).problem();
             if (!problem.isConflict()) {
-                throw failures.get(0).thrown().orElse(new CommandFailure("Nothing was stored: " + problem.message()));
+                String lead = problem.mayHaveApplied() ? "" : "Nothing was stored: ";
+                throw failures.get(0).thrown().orElse(new CommandFailure(lead + problem.message()));
             }
             warn(problem.message());
             return CONFLICT;
         }
-        written = waiting.size();
         JsonNode last = writer.lastReport();
         Output.of(spec)
                 .println(summary() + " The next offset in partition " + last.path("partition_id") + " is "
@@ -248,10 +296,27 @@ public final class WriteCommand implements Callable<Integer> {
 
     /** Creates a topic that is missing. Only the offset 0 of {@code --if-end} can be meant for such a topic. */
     private List<Failure> store(Supplier<List<Failure>> attempt) {
-        List<Failure> failures = attempt.get();
+        List<Failure> failures = counted(attempt);
         boolean isMissing =
                 !failures.isEmpty() && failures.get(0).problem().kafkaError().equals("UNKNOWN_TOPIC_OR_PARTITION");
-        return isMissing && written == 0 && ifEnd.orElse(0L) == 0 && createTopic() ? attempt.get() : failures;
+        return isMissing && written == 0 && ifEnd.orElse(0L) == 0 && createTopic() ? counted(attempt) : failures;
+    }
+
+    /** Sends the waiting lines, and notes which of them are stored. */
+    private List<Failure> counted(Supplier<List<Failure>> attempt) {
+        long end = written + waiting.size();
+        lastPossible = end;
+        while (isStopped) {
+            // The count at a signal must stay true until the process has ended.
+            lastPossible = written;
+            LockSupport.park();
+        }
+        List<Failure> failures = attempt.get();
+        LongStream failed = failures.stream().mapToLong(each -> each.line().number());
+        written = failed.min().orElse(end + 1) - 1;
+        boolean isKnown = failures.stream().noneMatch(each -> each.problem().mayHaveApplied());
+        lastPossible = isKnown && failures.size() == end - written ? written : end;
+        return failures;
     }
 
     private boolean createTopic() {
@@ -269,12 +334,10 @@ public final class WriteCommand implements Callable<Integer> {
     /** A record that does not fit its schema refuses its whole request, which names it by its place there. */
     private RuntimeException explain(List<Failure> failures) {
         Failure cause = failures.get(0);
-        if (cause.problem().status() / 100 == 4 && cause.problem().mayHaveApplied()) {
-            long count = failures.stream().filter(each -> !each.isInnocent()).count();
-            return new CommandFailure(
-                    (count == 1 ? place(written + 1) : "Lines " + (written + 1) + " to " + (written + count))
-                            + " may be stored. The first attempt got no clear answer, and a later one was refused: "
-                            + cause.problem().message());
+        if (cause.problem().mayHaveApplied()) {
+            String lead = "The first attempt got no clear answer, and a later one was refused: ";
+            return new CommandFailure((cause.problem().status() / 100 == 4 ? lead : "")
+                    + cause.problem().message());
         }
         String reason = cause.problem().message().replaceFirst("^Record \\d+, ", "");
         if (cause.problem().code() == SchemaError.NO_SUBJECT.code()

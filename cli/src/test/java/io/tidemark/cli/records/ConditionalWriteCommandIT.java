@@ -70,6 +70,21 @@ class ConditionalWriteCommandIT {
     }
 
     @Test
+    void offsetBelowTheStartIsRefusedWithTheOffsetThatWorks() {
+        lines("a:1\nb:2\nc:3\n", "write trimmed -K :");
+        run("topics trim trimmed --offset=2 --yes");
+
+        CommandResult refused = run("write trimmed 4 --key d --if-end 0 --same-key");
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err()).contains("If you accept", "--if-end 2 in the command, and 1 in a client");
+        assertThat(run("write trimmed 4 --key d --if-end 2 --same-key").status())
+                .isZero();
+        assertThat(run("write trimmed 5 --key c --if-end 2 --same-key").status())
+                .isEqualTo(3);
+    }
+
+    @Test
     void offsetAboveZeroCreatesNoTopic() {
         assertThat(run("write typo x --if-end 1").err()).contains("There is no topic typo");
         assertThat(run("topics").out()).doesNotContain("typo");

@@ -75,16 +75,17 @@ public final class Retrier {
         this.patience = patience;
     }
 
-    /** Returns a retrier with the same connections, for a URL that is known to answer. */
-    public Retrier with(Patience other) {
+    /** Returns a retrier with the same connections. */
+    public Retrier with(Patience other, boolean hasAnswered) {
         Retrier copy = new Retrier(http, credentials, other);
-        copy.hasAnswered = true;
+        copy.hasAnswered = hasAnswered;
         return copy;
     }
 
     /** Returns a retrier that leaves all repetitions to its caller. */
     public Retrier once() {
-        return with(new Patience(1, 1, patience.attemptTime(), patience.firstPause(), /* repeatsCrashes= */ true));
+        Patience none = new Patience(1, 1, patience.attemptTime(), patience.firstPause(), /* repeatsCrashes= */ true);
+        return with(none, /* hasAnswered= */ true);
     }
 
     public boolean hasAnswered() {
