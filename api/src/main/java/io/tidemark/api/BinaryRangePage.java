@@ -72,7 +72,7 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
 
     private static void putField(ByteBuffer page, Optional<Bytes> field) {
         if (field.isPresent()) {
-            page.putInt(field.get().size()).put(field.get().toByteArray());
+            page.putInt(field.get().size()).put(field.get().asByteBuffer());
         } else {
             page.putInt(-1);
         }

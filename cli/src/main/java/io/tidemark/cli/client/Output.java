@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,18 +52,21 @@ public final class Output extends PrintWriter {
     }
 
     /** Buffers a line. Call {@link #send} afterwards. */
-    public void line(Bytes content) {
+    public void line(List<Bytes> parts) {
         try {
-            content.writeTo(bytes);
+            for (Bytes part : parts) {
+                part.writeTo(bytes);
+                lineBytes += part.size();
+            }
             bytes.write('\n');
-            lineBytes += content.size() + 1;
+            lineBytes++;
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
     public void line(String text) {
-        line(Bytes.utf8(text));
+        line(List.of(Bytes.utf8(text)));
     }
 
     /** Returns the size of all lines that {@link #line} has taken. */

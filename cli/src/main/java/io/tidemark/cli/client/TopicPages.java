@@ -23,6 +23,8 @@ public final class TopicPages {
         RAW,
         /** Binary, until a record may have a schema. */
         TEXT,
+        /** The same, but a record does not keep its whole page in memory. */
+        COPIED,
         JSON
     }
 
@@ -61,8 +63,8 @@ public final class TopicPages {
             Map<String, String> all = new HashMap<>(headers);
             all.put("Accept", "application/octet-stream, application/json;q=0.5");
             byte[] answer = client.read(path, all, query);
-            binary = form == Form.RAW ? BinaryPage.parseRaw(answer) : BinaryPage.parse(answer);
-            if (binary.isEmpty() && form == Form.TEXT) {
+            binary = form == Form.COPIED ? BinaryPage.parse(answer) : BinaryPage.parseShared(answer, form != Form.RAW);
+            if (binary.isEmpty() && form != Form.RAW) {
                 form = Form.JSON;
             }
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.TopicPages;
+import io.tidemark.cli.client.TopicPages.Form;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.split.SplitPages;
@@ -37,13 +38,9 @@ final class RangePages implements AutoCloseable {
      * @param query the parameters of the API, without those of the filter and the conditions
      */
     record Selection(
-            SourceOptions source,
-            ObjectNode query,
-            TextFilter filter,
-            ConditionOptions conditions,
-            TopicPages.Form form) {
-        Selection with(ObjectNode otherQuery) {
-            return new Selection(source, otherQuery, filter, conditions, form);
+            SourceOptions source, ObjectNode query, TextFilter filter, ConditionOptions conditions, Form form) {
+        Selection forRanking(ObjectNode narrowed) {
+            return new Selection(source, narrowed, filter, conditions, form == Form.TEXT ? Form.COPIED : form);
         }
     }
 
@@ -68,9 +65,11 @@ final class RangePages implements AutoCloseable {
     /** Returns the page that was asked for, without the records and losses that were passed before. */
     Page take(long wanted) {
         Page page = splits.next(wanted).orElseGet(nextOfChain);
-        List<ReadRecord> unseen = page.records().stream()
-                .filter(record -> record.offset() >= unseenFrom(record.partition()))
-                .toList();
+        List<ReadRecord> unseen = seen.isEmpty()
+                ? page.records()
+                : page.records().stream()
+                        .filter(record -> record.offset() >= unseenFrom(record.partition()))
+                        .toList();
         hasSkipped = unseen.size() < page.records().size();
         for (JsonNode loss : page.fields().path("lost")) {
             long from = unseenFrom(loss.path("partition_id").asInt());

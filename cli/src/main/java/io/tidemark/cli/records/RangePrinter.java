@@ -74,7 +74,7 @@ final class RangePrinter {
     /** Prints the first or newest records by timestamp. In a compacted topic, the written order decides the state of a key. */
     long printByTime(long limit) {
         TimeRanking.Reader reader = (query, wanted, sink) -> read(
-                        selection.with(query),
+                        selection.forRanking(query),
                         Optional.empty(),
                         wanted,
                         /* follows= */ false,
@@ -113,7 +113,7 @@ final class RangePrinter {
                 UncomparedWarning.requireDecimalMark(page.fields());
                 isCompacted |= isFirstQuery && page.fields().has("compacted");
                 List<ReadRecord> records =
-                        page.records().stream().limit(limit - count).toList();
+                        page.records().subList(0, (int) Math.min(page.records().size(), limit - count));
                 long read = count += records.size();
                 boolean isCaughtUp = page.isCaughtUp();
                 goesOn = page.nextToken().isPresent() && read < limit && (follows || !isCaughtUp || !knowsTheEnd);

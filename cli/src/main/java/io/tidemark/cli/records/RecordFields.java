@@ -12,106 +12,117 @@ import io.tidemark.client.page.ReadRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
-/** Finds the fields of a record by paths of {@code --where}. Numbers keep their spelling. The page does the same, in fields.js. */
+/** Finds fields by paths of {@code --where}, as the page's fields.js does. Numbers keep their spelling. Not thread-safe. */
 final class RecordFields {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();
 
-    private final List<String> paths;
-    private final Set<String> wanted;
+    private final Map<String, Field> byPath = new HashMap<>();
+    private final List<Field> columns;
 
-    /** For the path of an object, the paths of its fields that are wanted or lead to one. A name can have dots. */
-    private final Map<String, Map<String, String>> parents = new HashMap<>();
+    /** A path that is wanted, or that leads to one. */
+    private static final class Field {
+        /** A name can have dots, so several names can lead to one field. */
+        final Map<String, Field> inner = new HashMap<>();
+
+        /** The JSON of its values in the present record. */
+        final List<String> found = new ArrayList<>();
+
+        boolean isWanted;
+    }
 
     RecordFields(List<String> names) {
-        paths = names.stream().map(Condition::fullPath).toList();
-        wanted = new HashSet<>(paths);
-        for (String path : paths) {
-            for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
-                Map<String, String> inner = parents.computeIfAbsent(path.substring(0, dot), any -> new HashMap<>());
-                for (int end = dot + 1; end <= path.length(); end++) {
-                    if (end == path.length() || path.charAt(end) == '.') {
-                        inner.put(path.substring(dot + 1, end), path.substring(0, end));
-                    }
+        columns = names.stream().map(Condition::fullPath).map(this::want).toList();
+    }
+
+    private Field want(String path) {
+        for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            for (int end = dot + 1; end <= path.length(); end++) {
+                if (end == path.length() || path.charAt(end) == '.') {
+                    at(path.substring(0, dot)).inner.put(path.substring(dot + 1, end), at(path.substring(0, end)));
                 }
             }
         }
+        at(path).isWanted = true;
+        return at(path);
     }
 
-    /** Returns the JSON of each field, on one line. Several values, as in an array of objects, become an array. */
-    List<Optional<String>> find(ReadRecord record) {
-        Map<String, List<String>> found = new HashMap<>();
-        collect("key", record.key(), found);
-        collect("value", record.value(), found);
-        for (JsonNode header : parents.containsKey("headers") ? record.headers() : List.<JsonNode>of()) {
-            boolean isBinary = !header.has("text") && header.hasNonNull("value");
-            JsonNode shown =
-                    isBinary ? TextNode.valueOf("base64:" + header.path("value").asText()) : header.get("text");
-            add(found, "headers." + header.path("name").asText(), String.valueOf(shown));
+    private Field at(String path) {
+        return byPath.computeIfAbsent(path, any -> new Field());
+    }
+
+    /** Returns the JSON of each field on one line, or an empty text. Several values, as in an array of objects, become an array. */
+    String[] find(ReadRecord record) {
+        collect(at("key"), record.key());
+        collect(at("value"), record.value());
+        if (!at("headers").inner.isEmpty()) {
+            record.headers().forEach(this::collect);
         }
-        List<Optional<String>> fields = new ArrayList<>(paths.size());
-        for (String path : paths) {
-            fields.add(Optional.ofNullable(found.get(path))
-                    .map(all -> all.size() == 1 ? all.get(0) : "[" + String.join(",", all) + "]"));
+        String[] fields = new String[columns.size()];
+        for (int i = 0; i < fields.length; i++) {
+            List<String> all = columns.get(i).found;
+            fields[i] = all.size() == 1 ? all.get(0) : all.isEmpty() ? "" : "[" + String.join(",", all) + "]";
         }
+        columns.forEach(field -> field.found.clear());
         return fields;
     }
 
-    private void collect(String name, Payload part, Map<String, List<String>> found) {
-        if (parents.containsKey(name) && !collectInside(name, part.shown(), found)) {
-            found.keySet().removeIf(path -> path.startsWith(name));
+    private void collect(JsonNode header) {
+        Field field = at("headers").inner.get(header.path("name").asText());
+        if (field != null && field.isWanted) {
+            boolean isBinary = !header.has("text") && header.hasNonNull("value");
+            JsonNode shown =
+                    isBinary ? TextNode.valueOf("base64:" + header.path("value").asText()) : header.get("text");
+            field.found.add(String.valueOf(shown));
         }
-        if (wanted.contains(name) && !part.isNull()) {
-            add(found, name, TextNode.valueOf(part.shown()).toString());
+    }
+
+    private static void collect(Field part, Payload payload) {
+        if (!part.inner.isEmpty() && !collectInside(part, payload.shown())) {
+            part.inner.values().forEach(field -> field.found.clear());
+        }
+        if (part.isWanted && !payload.isNull()) {
+            part.found.add(TextNode.valueOf(payload.shown()).toString());
         }
     }
 
     /** Returns whether the text is JSON. */
-    private boolean collectInside(String name, String text, Map<String, List<String>> found) {
+    private static boolean collectInside(Field part, String text) {
         try (JsonParser json = JSON.createParser(text)) {
             json.nextToken();
-            collectInside(name, json, text, found);
+            collectInside(part, json, text);
             return json.nextToken() == null;
         } catch (IOException notJson) {
             return false;
         }
     }
 
-    /** Reads the value at which the parser stands, and which has this path. */
-    private void collectInside(String path, JsonParser json, String text, Map<String, List<String>> found)
-            throws IOException {
+    /** Reads the value at which the parser stands. */
+    private static void collectInside(Field outer, JsonParser json, String text) throws IOException {
         if (json.isExpectedStartArrayToken()) {
             while (json.nextToken() != JsonToken.END_ARRAY) {
-                collectInside(path, json, text, found);
+                collectInside(outer, json, text);
             }
         } else if (json.isExpectedStartObjectToken()) {
-            Map<String, String> steps = parents.getOrDefault(path, Map.of());
             while (json.nextToken() != JsonToken.END_OBJECT) {
-                String inner = steps.getOrDefault(json.currentName(), "");
+                Field field = outer.inner.get(json.currentName());
                 boolean isContainer = json.nextToken().isStructStart();
                 int start = (int) json.currentTokenLocation().getCharOffset();
-                if (parents.containsKey(inner)) {
-                    collectInside(inner, json, text, found);
+                if (field != null && !field.inner.isEmpty()) {
+                    collectInside(field, json, text);
                 }
                 json.skipChildren();
-                if (wanted.contains(inner)) {
+                if (field != null && field.isWanted) {
                     json.finishToken();
-                    String value =
+                    String found =
                             text.substring(start, (int) json.currentLocation().getCharOffset());
-                    add(found, inner, isContainer ? value.replaceAll("[\\r\\n\\t]\\s*", "") : value);
+                    field.found.add(isContainer ? found.replaceAll("[\\r\\n\\t]\\s*", "") : found);
                 }
             }
         }
-    }
-
-    private static void add(Map<String, List<String>> found, String path, String json) {
-        found.computeIfAbsent(path, any -> new ArrayList<>(1)).add(json);
     }
 }

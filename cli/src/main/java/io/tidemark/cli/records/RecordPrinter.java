@@ -20,11 +20,10 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -44,6 +43,7 @@ import picocli.CommandLine.ParameterException;
 /** Prints records. Nothing in a record acts on a terminal, or becomes a formula in a spreadsheet. Thread-safe. */
 final class RecordPrinter {
     private static final int MAX_COLUMN_WIDTH = 36;
+    private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:|xxx", Locale.ROOT);
 
     /** Spreadsheets run a cell that begins like this, unless it is a plain number. The page's csv.js has the same rule. */
     private static final Pattern FORMULA =
@@ -58,7 +58,7 @@ final class RecordPrinter {
     private final Output out;
     private final Format format;
     private final boolean isTerminal;
-    private final DateTimeFormatter localTime;
+    private final ZoneId zone;
 
     /** The fields that are printed in place of key and value. */
     private final List<String> fields;
@@ -68,6 +68,10 @@ final class RecordPrinter {
     private final int[] widths;
     private Optional<ReadRecord> example = Optional.empty();
     private boolean hasHeader;
+
+    // A formatter is slow, so the texts around the seconds are kept until the minute changes.
+    private OffsetDateTime minute = OffsetDateTime.MIN;
+    private String[] aroundSeconds = {};
 
     enum Format {
         TABLE,
@@ -117,12 +121,7 @@ final class RecordPrinter {
         this.unseenFields = new LinkedHashSet<>(fields);
         this.widths = new int[fields.isEmpty() ? 2 : fields.size()];
         this.isTerminal = isTerminal;
-        this.localTime = new DateTimeFormatterBuilder()
-                .appendPattern("uuuu-MM-dd HH:mm:ss.")
-                .appendValue(ChronoField.MILLI_OF_SECOND, 3) // "SSS" would compute with BigDecimal
-                .appendPattern("xxx")
-                .toFormatter(Locale.ROOT)
-                .withZone(zone);
+        this.zone = zone;
     }
 
     /** A page whose records have a schema must be read again as JSON, which a search would pay for with a second scan. */
@@ -130,7 +129,8 @@ final class RecordPrinter {
         if (format == Format.VALUE && !isTerminal) {
             return TopicPages.Form.RAW;
         }
-        return format == Format.CSV && !isSearch ? TopicPages.Form.TEXT : TopicPages.Form.JSON;
+        // The first page decides the widths of a table.
+        return isSearch || format == Format.TABLE ? TopicPages.Form.JSON : TopicPages.Form.TEXT;
     }
 
     /** Leaves out the first line of a CSV, because an earlier run has printed it. */
@@ -144,18 +144,16 @@ final class RecordPrinter {
             hasHeader = true;
             printHeader(records);
         }
-        for (ReadRecord record : records) {
-            switch (format) {
-                case TABLE ->
-                    row(
-                            time(record),
-                            Integer.toString(record.partition()),
-                            Long.toString(record.offset()),
-                            tableCells(record));
-                case JSONL, JSON -> line(json(record));
-                case CSV -> csvRow(List.of(time(record), record.partition(), record.offset()), cells(record));
-                case VALUE -> value(record.value());
-            }
+        switch (format) {
+            case TABLE -> records.forEach(r -> row(time(r), "" + r.partition(), "" + r.offset(), tableCells(r)));
+            // To check whether values are JSON takes most of the time of an export, so all cores do it.
+            case JSONL, JSON ->
+                (fields.isEmpty() ? records.parallelStream() : records.stream())
+                        .map(this::json)
+                        .toList()
+                        .forEach(this::line);
+            case CSV -> records.forEach(r -> csvRow(time(r), r.partition() + "," + r.offset(), cells(r)));
+            case VALUE -> records.forEach(record -> value(record.value()));
         }
         out.send();
     }
@@ -174,7 +172,7 @@ final class RecordPrinter {
 
     private void printHeader(List<ReadRecord> first) {
         if (format == Format.CSV) {
-            csvRow(List.of("time", "partition", "offset"), fields.isEmpty() ? List.of("key", "value") : fields);
+            csvRow("time", "partition,offset", fields.isEmpty() ? List.of("key", "value") : fields);
         } else if (format == Format.TABLE) {
             List<String> names = fields.isEmpty() ? List.of("KEY", "VALUE") : fields;
             Arrays.setAll(widths, i -> names.get(i).length());
@@ -191,9 +189,12 @@ final class RecordPrinter {
     }
 
     private List<String> cells(ReadRecord record) {
-        return fields.isEmpty()
-                ? List.of(record.key().shown(), record.value().shown())
-                : fieldsOf(record).stream().map(json -> textOf(json.orElse(""))).toList();
+        if (fields.isEmpty()) {
+            return List.of(record.key().shown(), record.value().shown());
+        }
+        List<String> cells = Arrays.asList(fieldsOf(record));
+        cells.replaceAll(RecordPrinter::textOf);
+        return cells;
     }
 
     /** Spares a string without escapes the parser. */
@@ -203,9 +204,9 @@ final class RecordPrinter {
                 : Condition.textOf(json);
     }
 
-    private List<Optional<String>> fieldsOf(ReadRecord record) {
-        List<Optional<String>> found = finder.find(record);
-        unseenFields.removeIf(name -> found.get(fields.indexOf(name)).isPresent());
+    private String[] fieldsOf(ReadRecord record) {
+        String[] found = finder.find(record);
+        unseenFields.removeIf(name -> !found[fields.indexOf(name)].isEmpty());
         return found;
     }
 
@@ -217,7 +218,16 @@ final class RecordPrinter {
     }
 
     private String time(ReadRecord record) {
-        return record.timestampMs() < 0 ? "" : localTime.format(Instant.ofEpochMilli(record.timestampMs()));
+        if (record.timestampMs() < 0) {
+            return "";
+        }
+        OffsetDateTime time = OffsetDateTime.ofInstant(Instant.ofEpochMilli(record.timestampMs()), zone);
+        if (!minute.equals(time.withSecond(0).withNano(0))) {
+            minute = time.withSecond(0).withNano(0);
+            aroundSeconds = MINUTE.format(minute).split("\\|", -1);
+        }
+        String digits = Integer.toString(100_000 + 1_000 * time.getSecond() + time.getNano() / 1_000_000);
+        return aroundSeconds[0] + digits.substring(1, 3) + "." + digits.substring(3) + aroundSeconds[1];
     }
 
     private static String shownValue(ReadRecord record) {
@@ -240,12 +250,10 @@ final class RecordPrinter {
                         .collect(Collectors.joining("  ")));
     }
 
-    private void csvRow(List<Object> place, List<String> cells) {
-        StringBuilder row = new StringBuilder(200);
+    private void csvRow(String time, String place, List<String> cells) {
+        StringBuilder row = new StringBuilder(200).append(time.isEmpty() ? "\"\"" : time);
+        row.append(',').append(place);
         try {
-            for (Object part : place) {
-                CSVFormat.RFC4180.print(part, row, /* newRecord= */ row.isEmpty());
-            }
             for (String text : cells) {
                 CSVFormat.RFC4180.print(cell(text), row, /* newRecord= */ false);
             }
@@ -253,6 +261,13 @@ final class RecordPrinter {
             throw new UncheckedIOException(e);
         }
         line(row.toString());
+    }
+
+    private void line(List<Bytes> parts) {
+        out.line(
+                isTerminal
+                        ? List.of(Bytes.utf8(Terminal.safe(Bytes.concat(parts).utf8())))
+                        : parts);
     }
 
     private void line(String text) {
@@ -263,12 +278,15 @@ final class RecordPrinter {
         if (isTerminal) {
             Arrays.stream(value.shown().split("\r?\n", -1)).forEach(this::line);
         } else {
-            ByteBuffer part = value.binary();
-            out.line(
-                    part == null
-                            ? Bytes.wrap(value.bytes())
-                            : Bytes.wrap(part.array()).slice(part.arrayOffset() + part.position(), part.remaining()));
+            out.line(List.of(bytesOf(value)));
         }
+    }
+
+    private static Bytes bytesOf(Payload payload) {
+        ByteBuffer part = payload.binary();
+        return part == null
+                ? Bytes.wrap(payload.bytes())
+                : Bytes.wrap(part.array()).slice(part.arrayOffset() + part.position(), part.remaining());
     }
 
     static String cell(String text) {
@@ -277,7 +295,8 @@ final class RecordPrinter {
     }
 
     /** Writes the record as the API does, but always on one line, and so that {@code load} gets the same bytes back. */
-    private String json(ReadRecord record) {
+    private List<Bytes> json(ReadRecord record) {
+        List<Bytes> parts = new ArrayList<>();
         StringBuilder json = new StringBuilder(200)
                 .append("{\"partition_id\":")
                 .append(record.partition())
@@ -286,41 +305,40 @@ final class RecordPrinter {
                 .append(",\"timestamp\":")
                 .append(record.timestampMs());
         if (fields.isEmpty()) {
-            appendParts(json, record);
+            appendParts(parts, json, record);
         } else {
-            List<Optional<String>> values = fieldsOf(record);
+            String[] values = fieldsOf(record);
             json.append(IntStream.range(0, fields.size())
-                    .filter(i -> values.get(i).isPresent())
-                    .mapToObj(i -> TextNode.valueOf(fields.get(i)) + ":"
-                            + values.get(i).orElseThrow())
+                    .filter(i -> !values[i].isEmpty())
+                    .mapToObj(i -> TextNode.valueOf(fields.get(i)) + ":" + values[i])
                     .collect(Collectors.joining(",", ",\"fields\":{", "}")));
         }
         record.flags().forEach(flag -> json.append(",\"").append(flag).append("\":true"));
-        return json.append('}').toString();
+        parts.add(Bytes.utf8(json.append('}').toString()));
+        return parts;
     }
 
-    private static void appendParts(StringBuilder json, ReadRecord record) {
-        json.append(",\"timestamp_type\":\"")
-                .append(record.timestampType())
-                .append("\",\"headers\":")
-                .append(
-                        record.headerData().isNull()
-                                ? "[]"
-                                : record.headerData().string());
-        append(json.append(",\"key\":"), record.key());
-        append(json.append(",\"value\":"), record.value());
+    private static void appendParts(List<Bytes> parts, StringBuilder json, ReadRecord record) {
+        Payload headers = record.headerData();
+        json.append(",\"timestamp_type\":\"").append(record.timestampType()).append("\",\"headers\":");
+        json.append(headers.isNull() ? "[]" : headers.binary() == null ? headers.string() : record.headers());
+        append(parts, json.append(",\"key\":"), record.key());
+        append(parts, json.append(",\"value\":"), record.value());
         record.key().decoded().ifPresent(key -> json.append(",\"decoded_key\":").append(key.json()));
         record.value()
                 .decoded()
                 .ifPresent(value -> json.append(",\"decoded_value\":").append(value.json()));
     }
 
-    private static void append(StringBuilder json, Payload payload) {
+    /** A value that is JSON becomes a part of its own, so that it is not copied. */
+    private static void append(List<Bytes> parts, StringBuilder json, Payload payload) {
         Optional<String> text = payload.text();
         if (payload.isNull()) {
             json.append("{\"type\":\"BINARY\",\"data\":null}");
         } else if (text.isPresent() && isJsonOnOneLine(text.get())) {
-            json.append("{\"type\":\"JSON\",\"data\":").append(text.get()).append('}');
+            parts.add(Bytes.utf8(json.append("{\"type\":\"JSON\",\"data\":").toString()));
+            parts.add(bytesOf(payload));
+            json.replace(0, json.length(), "}");
         } else {
             json.append(text.isEmpty() ? "{\"type\":\"BINARY\",\"data\":\"" : "{\"type\":\"STRING\",\"data\":\"")
                     .append(JsonStringEncoder.getInstance().quoteAsString(text.orElseGet(payload::base64)))
@@ -335,8 +353,10 @@ final class RecordPrinter {
             return false;
         }
         try (JsonParser parser = JSON.createParser(text)) {
-            parser.nextToken();
-            return parser.skipChildren().nextToken() == null;
+            while (parser.nextToken() != null && !parser.getParsingContext().inRoot()) {
+                parser.finishToken(); // Jackson reads a string much faster than it skips one.
+            }
+            return parser.nextToken() == null;
         } catch (IOException e) {
             return false;
         }

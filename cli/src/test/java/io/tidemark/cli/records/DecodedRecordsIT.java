@@ -169,19 +169,23 @@ final class DecodedRecordsIT {
     }
 
     @Test
-    void csvHasTheSameCellsFromBinaryPagesAsFromJson() {
+    void csvAndJsonLinesAreTheSameFromBinaryPagesAsFromJson() {
         String plain = topic + "-plain";
         api.createTopic(plain, Optional.of(1), Map.of());
-        for (String base64 : List.of("/w==", "77+9", "8J+YgA==", "")) {
+        for (String base64 : List.of("/w==", "77+9", "8J+YgA==", "", "Ah8KIlwvf+KAqA==", "WyLDpCJd", "WyLAgCJd")) {
             ObjectNode record = JSON.createObjectNode();
             record.putObject("value").put("type", "BINARY").put("data", base64);
             record.putArray("headers").addObject().put("name", "h").put("value", base64);
             record.withArray("headers").addObject().put("name", "none").putNull("value");
+            record.withArray("headers").addObject().put("name", "\"\t😀").put("value", "");
             api.json(ApiCall.json("POST", ApiCall.topicPath(plain) + "/records", record));
         }
         String[] words = {plain, "--format=csv", "--fields=key,value,headers.h,headers.none"};
 
         assertThat(run("read", words)).contains(",base64:/w==,base64:/w==,null").isEqualTo(run("tail", words));
+        assertThat(run("read", plain))
+                .contains("\"JSON\",\"data\":[\"ä\"]", "\"BINARY\",\"data\":\"WyLAgCJd\"")
+                .isEqualTo(run("tail", plain));
     }
 
     @Test

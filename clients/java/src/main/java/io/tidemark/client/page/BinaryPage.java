@@ -24,13 +24,13 @@ public final class BinaryPage {
     private static final int SCHEMA_TAG_BYTES = 5;
 
     private final ByteBuffer rest;
-    private final boolean isRaw;
+    private final boolean isShared;
     private boolean mayHaveSchema;
     private boolean hasTooLarge;
 
-    private BinaryPage(ByteBuffer rest, boolean isRaw) {
+    private BinaryPage(ByteBuffer rest, boolean isShared) {
         this.rest = rest;
-        this.isRaw = isRaw;
+        this.isShared = isShared;
     }
 
     /**
@@ -38,21 +38,21 @@ public final class BinaryPage {
      * So the result is empty if a record may have a schema or is too large, and if the answer is something else.
      */
     public static Optional<Page> parse(byte[] answer) {
-        return new BinaryPage(ByteBuffer.wrap(answer), /* isRaw= */ false).page();
+        return new BinaryPage(ByteBuffer.wrap(answer), /* isShared= */ false).page(/* needsDecoded= */ true);
     }
 
-    /** Works like {@link #parse} for a caller that needs nothing decoded. The records share the bytes of the answer. */
-    public static Optional<Page> parseRaw(byte[] answer) {
-        return new BinaryPage(ByteBuffer.wrap(answer), /* isRaw= */ true).page();
+    /** Works like {@link #parse}, but the records share the bytes of the answer, and may be allowed to have schemas. */
+    public static Optional<Page> parseShared(byte[] answer, boolean needsDecoded) {
+        return new BinaryPage(ByteBuffer.wrap(answer), /* isShared= */ true).page(needsDecoded);
     }
 
-    private Optional<Page> page() {
+    private Optional<Page> page(boolean needsDecoded) {
         try {
             Page page = new Page(Page.JSON.readTree(text(rest.getInt())), new ArrayList<>(), rest.capacity());
             while (rest.hasRemaining()) {
                 page.records().add(record());
             }
-            return hasTooLarge || (mayHaveSchema && !isRaw) ? Optional.empty() : Optional.of(page);
+            return hasTooLarge || (mayHaveSchema && needsDecoded) ? Optional.empty() : Optional.of(page);
         } catch (IOException | BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -82,10 +82,10 @@ public final class BinaryPage {
             return Payload.NONE;
         }
         int start = rest.position();
-        if (isRaw) {
+        mayHaveSchema |= length >= SCHEMA_TAG_BYTES && rest.get(start) == 0;
+        if (isShared) {
             return bytes(start, length);
         }
-        mayHaveSchema |= length >= SCHEMA_TAG_BYTES && rest.get(start) == 0;
         String text = text(length);
         return text.indexOf('\uFFFD') < 0 ? Payload.of(text) : bytes(start, length);
     }
@@ -106,7 +106,7 @@ public final class BinaryPage {
     }
 
     static ArrayNode headersIn(ByteBuffer binary) {
-        BinaryPage part = new BinaryPage(binary.duplicate(), /* isRaw= */ true);
+        BinaryPage part = new BinaryPage(binary.duplicate(), /* isShared= */ true);
         ArrayNode headers = Page.JSON.createArrayNode();
         for (int left = part.rest.getInt(); left > 0; left--) {
             ObjectNode header = headers.addObject().put("name", part.payload().shown());
@@ -131,7 +131,7 @@ public final class BinaryPage {
         rest.position(start + length);
         int from = rest.arrayOffset() + start;
         return Payload.of(
-                isRaw
+                isShared
                         ? ByteBuffer.wrap(rest.array(), from, length)
                         : ByteBuffer.wrap(Arrays.copyOfRange(rest.array(), from, from + length)));
     }

@@ -65,8 +65,13 @@ public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Opti
         if (binary == null) {
             return Optional.of(string == null ? "" : string);
         }
+        // The constructor is much faster than a decoder. It replaces each invalid sequence with U+FFFD.
+        String text = new String(binary.array(), binary.arrayOffset() + binary.position(), size(), UTF_8);
         try {
-            return Optional.of(UTF_8.newDecoder().decode(binary.duplicate()).toString());
+            return Optional.of(
+                    text.indexOf('\uFFFD') < 0
+                            ? text
+                            : UTF_8.newDecoder().decode(binary.duplicate()).toString());
         } catch (CharacterCodingException e) {
             return Optional.empty();
         }

@@ -217,7 +217,7 @@ public final class SplitScheduler {
                 .map(Candidate::split)
                 .filter(split -> !isOutage
                         && (read.kind() == SplitRead.Kind.HISTOGRAM || now.startedBytes + split.bytes() <= rampBytes))
-                .flatMap(split -> start(split, sizes.aheadBytes() - now.memoryBytes, nowMs));
+                .flatMap(split -> start(split, sizes.aheadBytes(partitions()) - now.memoryBytes, nowMs));
     }
 
     private int partitions() {

@@ -53,13 +53,13 @@ final class SplitSizes {
     }
 
     /**
-     * Returns how much may be on its way or wait. An export by partition needs only what its caller can take during one request.
-     * More would just give work to the garbage collector, which copies each page that waits long.
+     * Returns how much may be on its way or wait. An export needs only what its caller can take during one request, and the open
+     * page of each partition that takes turns. More would just give work to the garbage collector, which copies each waiting page.
      */
-    long aheadBytes() {
-        return read.isSearch() || read.mixesPartitions()
-                ? read.memoryBytes()
-                : Math.min(read.memoryBytes(), Math.max(3 * MAX_PAGE_BYTES, quickestMs * CALLER_BYTES_PER_MS));
+    long aheadBytes(int partitions) {
+        long bytes = Math.max(3 * MAX_PAGE_BYTES, quickestMs * CALLER_BYTES_PER_MS)
+                + (read.mixesPartitions() ? partitions * MAX_PAGE_BYTES / 2 : 0);
+        return read.isSearch() ? read.memoryBytes() : Math.min(read.memoryBytes(), bytes);
     }
 
     /** Returns how many bytes of records a stored byte gives. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class PageTest {
     private static final List<Function<byte[], Optional<Page>>> BINARY_PARSERS =
-            List.of(BinaryPage::parse, BinaryPage::parseRaw);
+            List.of(BinaryPage::parse, answer -> BinaryPage.parseShared(answer, /* needsDecoded= */ true));
 
     // BinaryRangePageTest of the module api has the same bytes.
     private static final String FIELDS = "00000002 7b7d";
@@ -53,6 +53,14 @@ final class PageTest {
                 bytes(FIELDS + RECORD + TOO_LARGE))) {
             assertThat(BINARY_PARSERS).allMatch(parser -> parser.apply(answer).isEmpty());
         }
+    }
+
+    @Test
+    void valueThatMayHaveASchemaIsRefusedOnlyIfItMustBeDecoded() {
+        byte[] answer = bytes(FIELDS + UP_TO_HEADERS.replace("00000001 76", "00000005 0000000001") + "00000000");
+
+        assertThat(BINARY_PARSERS).allMatch(parser -> parser.apply(answer).isEmpty());
+        assertThat(BinaryPage.parseShared(answer, /* needsDecoded= */ false)).isPresent();
     }
 
     @Test

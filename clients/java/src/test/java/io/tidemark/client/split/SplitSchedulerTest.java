@@ -47,9 +47,10 @@ class SplitSchedulerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 6, 18", "74, 100, 135"})
-    void exportByPartitionReadsFarAheadOnlyOfSlowRequests(int msPerMegabyte, int fewestMegabytes, int mostMegabytes) {
-        ModelledRead read = new ModelledRead(new ModelledTopic(6, any -> GB / 6, 32, /* mixes= */ false));
+    @CsvSource({"false, 1, 6, 18", "false, 74, 100, 135", "true, 1, 18, 45", "true, 74, 60, 135"})
+    void exportReadsFarAheadOnlyOfSlowRequests(
+            boolean mixes, int msPerMegabyte, int fewestMegabytes, int mostMegabytes) {
+        ModelledRead read = new ModelledRead(new ModelledTopic(6, any -> GB / 6, 32, mixes));
         read.overheadMs = 2;
         read.restoreMs = 0;
         read.msPerMegabyte = msPerMegabyte;

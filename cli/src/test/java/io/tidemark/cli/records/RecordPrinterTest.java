@@ -1,0 +1,51 @@
+package io.tidemark.cli.records;
+
+import static io.tidemark.client.page.Payload.NONE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tidemark.cli.client.Output;
+import io.tidemark.client.page.ReadRecord;
+import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RecordPrinterTest {
+    /** Monrovia's offset had seconds until 1972, and Lord Howe's clocks change by half an hour. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UTC", "America/St_Johns", "Europe/Berlin", "Africa/Monrovia", "Australia/Lord_Howe"})
+    void timesAroundChangesOfTheClockAndAtTheLimitsEqualThoseOfAFormatter(String name) {
+        ZoneId zone = ZoneId.of(name);
+        DateTimeFormatter expected = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSxxx", Locale.ROOT)
+                .withZone(zone);
+        LongStream changes = zone.getRules().getTransitions().stream()
+                .mapToLong(ZoneOffsetTransition::toEpochSecond)
+                .filter(seconds -> seconds > 7_200);
+        Random random = new Random(1);
+        List<Long> times = LongStream.concat(
+                        changes.map(seconds -> 1_000 * (seconds - 120)), LongStream.of(0, Long.MAX_VALUE - 240_000))
+                .flatMap(fromMs -> random.longs(50, fromMs, fromMs + 240_000).sorted())
+                .boxed()
+                .toList();
+        ByteArrayOutputStream csv = new ByteArrayOutputStream();
+
+        new RecordPrinter(new Output(csv), RecordPrinter.Format.CSV, List.of(), zone, false)
+                .print(times.stream()
+                        .map(ms -> new ReadRecord(0, 0, ms, "CreateTime", NONE, NONE, NONE, MissingNode.getInstance()))
+                        .toList());
+
+        assertThat(csv.toString(UTF_8).lines().skip(1).toList())
+                .isEqualTo(times.stream()
+                        .map(ms -> expected.format(Instant.ofEpochMilli(ms)) + ",0,0,,")
+                        .toList());
+    }
+}
