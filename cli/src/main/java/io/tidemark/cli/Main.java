@@ -188,6 +188,9 @@ public final class Main {
             return ExitCode.USAGE;
         }
         for (CommandLine command : parsed.asCommandLineList()) {
+            if (command.isUsageHelpRequested()) {
+                throw new ParameterException(command, "give -h by itself, or put -- before a value that begins with -");
+            }
             for (ArgSpec option : command.getParseResult().matchedOptions()) {
                 // Only a separator can be a space or a tab.
                 boolean allowsBlank = option.paramLabel().equals("SEPARATOR");

@@ -32,6 +32,7 @@ final class UsageErrorsTest {
         topics configure a -c segment.ms=1 | tidemark topics configure | unknown option -c. Give NAME=VALUE without it
         read orders -x                     | tidemark read         | unknown option -x
         write orders -5°                   | tidemark write        | unexpected argument -5°. Put -- before a VALUE that begins with -
+        write orders -hello                | tidemark write        | give -h by itself, or put -- before a value that begins with -
         write orders -x                    | tidemark write        | unknown option -x. Put -- before a VALUE that begins with -
         write orders --kye=a               | tidemark write        | unknown option --kye. Did you mean --key?
         read orders more                   | tidemark read         | unexpected argument more
