@@ -62,6 +62,13 @@ public final class FileBytes {
         return new GrowingBlocks(awaitMore);
     }
 
+    /** Throws {@link ChangedException} unless the file still has the bytes that passes have read. */
+    void requireUnchanged() {
+        for (long block = 0; block < blockChecksums.size(); block++) {
+            verifiedBlock(block * BLOCK_BYTES);
+        }
+    }
+
     /** Returns the bytes at this position; fewer if the file ends. */
     byte[] readAt(long position, int count) {
         ByteBuffer bytes = ByteBuffer.allocate(count);

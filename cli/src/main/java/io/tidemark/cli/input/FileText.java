@@ -144,9 +144,7 @@ final class FileText extends Reader {
     private void check(String chunk) {
         int undecodable = passesUndecodable ? -1 : chunk.indexOf(UNDECODABLE);
         // Zero bytes after the first line are data, as in a log after a crash.
-        if (line == 1
-                && (chunk.split("\n", 2)[0].indexOf(0) >= 0
-                        || chunk.chars().filter(each -> each < ' ').distinct().count() > MAX_KINDS_OF_CONTROLS)) {
+        if (line == 1 && (chunk.split("\n", 2)[0].indexOf(0) >= 0 || kindsOfControls(chunk) > MAX_KINDS_OF_CONTROLS)) {
             throw notText();
         }
         String good = undecodable < 0 ? chunk : chunk.substring(0, undecodable);
@@ -156,6 +154,10 @@ final class FileText extends Reader {
         if (undecodable >= 0) {
             throw notText();
         }
+    }
+
+    private static long kindsOfControls(String chunk) {
+        return IntStream.range(0, ' ').filter(each -> chunk.indexOf(each) >= 0).count();
     }
 
     private InputException notText() {

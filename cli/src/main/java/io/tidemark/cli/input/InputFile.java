@@ -10,11 +10,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * A file whose records have all been checked. Methods throw {@link InputException}, whose message does not name the
- * file. Only one record is in memory at a time.
+ * file. It keeps the records in memory if there is room, and else parses them in each pass.
  */
 public final class InputFile {
     private static final int SAMPLE_CHARS = 1 << 18;
@@ -23,6 +24,7 @@ public final class InputFile {
     private final Reading reading;
     private final InputSummary summary;
     private final Pass firstPass;
+    private final KeptRecords kept;
 
     private record Source(
             FileBytes file,
@@ -32,6 +34,7 @@ public final class InputFile {
             InputFormat format,
             String beginning,
             Optional<SchemaStep> schemas,
+            AtomicLong freeBytes,
             Consumer<InputRecord> progress) {
         static Source of(
                 FileBytes file,
@@ -39,6 +42,7 @@ public final class InputFile {
                 Clock clock,
                 Optional<Instant> above,
                 Optional<SchemaStep> schemas,
+                AtomicLong freeBytes,
                 Consumer<InputRecord> progress) {
             String beginning = InputFile.beginning(file, options);
             InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings(options, clock));
@@ -49,7 +53,7 @@ public final class InputFile {
                     && !beginning.isBlank()) {
                 throw new InputException(option.get() + " needs JSON objects, but the format is " + format + ".");
             }
-            return new Source(file, options, clock, above, format, beginning, schemas, progress);
+            return new Source(file, options, clock, above, format, beginning, schemas, freeBytes, progress);
         }
     }
 
@@ -81,11 +85,12 @@ public final class InputFile {
         }
     }
 
-    private InputFile(Source source, Reading reading, InputSummary summary, Pass pass) {
+    private InputFile(Source source, Reading reading, InputSummary summary, Pass pass, KeptRecords kept) {
         this.source = source;
         this.reading = reading;
         this.summary = summary;
         this.firstPass = pass;
+        this.kept = kept;
     }
 
     /**
@@ -94,6 +99,7 @@ public final class InputFile {
      * @param clock gives the time of day and the zone of this machine
      * @param above the time of a line before the first one. It counts more than --year and --date.
      * @param schemas gets each JSON object, in each pass
+     * @param freeBytes the memory for kept records, which the files of a command share
      * @param progress gets each record, perhaps more than once
      */
     public static InputFile check(
@@ -102,8 +108,9 @@ public final class InputFile {
             Clock clock,
             Optional<Instant> above,
             Optional<SchemaStep> schemas,
+            AtomicLong freeBytes,
             Consumer<InputRecord> progress) {
-        Source source = Source.of(file, options, clock, above, schemas, progress);
+        Source source = Source.of(file, options, clock, above, schemas, freeBytes, progress);
         InputFile checked;
         try {
             checked = checkInEitherOrder(source);
@@ -134,6 +141,7 @@ public final class InputFile {
                     source.clock(),
                     Optional.empty(),
                     Optional.empty(),
+                    new AtomicLong(),
                     source.progress()));
             // The zone may still be wrong.
             return tried.firstPass.badRows().count() == 0
@@ -198,8 +206,14 @@ public final class InputFile {
         return firstPass.badRows().aborted() > 0 || firstPass.badRows().isJoined;
     }
 
-    /** Reads the checked bytes again, and gives each record to the action. */
+    /** Gives each checked record to the action. */
     public void read(Consumer<InputRecord> action) {
+        if (kept.isComplete()) {
+            // If the file was overwritten during the check, the kept records mix its old and its new content.
+            source.file().requireUnchanged();
+            kept.forEach(source.clock(), action);
+            return;
+        }
         Pass pass = Pass.of(source, source.options(), reading, false);
         parse(source.options(), source.file().open(), pass.parser(), action);
     }
@@ -275,7 +289,12 @@ public final class InputFile {
 
     private static InputFile run(Source source, Pass pass) {
         InputSummary.Builder builder = new InputSummary.Builder();
-        parse(source.options(), source.file().open(), pass.parser(), builder.andThen(source.progress()));
+        KeptRecords kept = new KeptRecords(source.freeBytes(), source.file().size());
+        parse(
+                source.options(),
+                source.file().open(),
+                pass.parser(),
+                builder.andThen(kept).andThen(source.progress()));
         Reading reading = pass.times().finish();
         List<String> notes = new ArrayList<>(pass.parser().notes());
         notes.addAll(pass.times().notes());
@@ -285,7 +304,7 @@ public final class InputFile {
             pass.badRows().requireNone();
             throw new InputException.NoRecords(pass.badRows().aborted());
         }
-        return new InputFile(source, reading, summary, pass);
+        return new InputFile(source, reading, summary, pass, kept);
     }
 
     private static void parse(

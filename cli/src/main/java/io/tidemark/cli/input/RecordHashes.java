@@ -2,6 +2,7 @@ package io.tidemark.cli.input;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -101,15 +102,15 @@ public final class RecordHashes {
         update(hash, record.key());
         update(hash, record.value());
         update(hash, record.headers().size());
-        record.headers().forEach(header -> {
+        for (RecordHeader header : record.headers()) {
             update(hash, Optional.of(Bytes.utf8(header.name())));
             update(hash, header.value());
-        });
+        }
     }
 
     private void update(MessageDigest hash, Optional<Bytes> data) {
-        update(hash, data.map(Bytes::size).orElse(-1));
-        data.ifPresent(content -> hash.update(content.asByteBuffer()));
+        update(hash, data.isPresent() ? data.get().size() : -1);
+        hash.update(data.orElse(Bytes.EMPTY).toByteArray());
     }
 
     private void update(MessageDigest hash, long value) {

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.function.Consumer;
 import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVParser;
@@ -190,15 +189,20 @@ final class TableParser implements RecordParser {
     }
 
     private static String json(Map<String, String> values) {
-        StringJoiner json = new StringJoiner(",", "{", "}");
-        values.forEach((name, value) -> json.add('"' + escaped(name) + "\":\"" + escaped(value) + '"'));
-        return json.toString();
+        StringBuilder json = new StringBuilder(256).append('{');
+        values.forEach((name, value) -> json.append(json.length() > 1 ? ",\"" : "\"")
+                .append(escaped(name))
+                .append("\":\"")
+                .append(escaped(value))
+                .append('"'));
+        return json.append('}').toString();
     }
 
     /** The library copies each character alone, and most texts need no change. */
     private static String escaped(String text) {
         for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) < ' ' || text.charAt(i) == '"' || text.charAt(i) == '\\') {
+            char each = text.charAt(i);
+            if (each < ' ' || each == '"' || each == '\\') {
                 return new String(JsonStringEncoder.getInstance().quoteAsString(text));
             }
         }

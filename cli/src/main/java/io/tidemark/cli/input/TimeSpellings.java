@@ -258,7 +258,7 @@ final class TimeSpellings {
     }
 
     boolean isNumber(String text) {
-        return isDigit(text, 8) && number.reset(text).matches();
+        return isDigit(text, 4) && isDigit(text, 8) && number.reset(text).matches();
     }
 
     static boolean isTimeOfDay(String text) {

@@ -102,6 +102,9 @@ final class ZoneSpellings {
     private ZoneId lastZone = ZoneOffset.UTC;
     private boolean expectsZones = true;
 
+    /** The last offset that ended a text. The next time most likely has the same, and needs no pattern then. */
+    private Zone lastOffset = new Zone("Z", 1, true);
+
     /** Abbreviations are understood only if they belong to this zone. */
     ZoneSpellings(ZoneId own) {
         this.own = own;
@@ -124,10 +127,16 @@ final class ZoneSpellings {
 
     /** Returns the zone that follows a time which ends at this position. */
     Optional<Zone> after(String text, int position) {
+        if (text.length() - position == lastOffset.length() && text.endsWith(lastOffset.name())) {
+            return Optional.of(lastOffset);
+        }
         if (!isReadable(text, position)) {
             return Optional.empty();
         }
         int length = zone.end() - position;
+        if (zone.end(1) == text.length()) {
+            lastOffset = new Zone(zone.group(1), length, true);
+        }
         return zone.start(1) >= 0
                 ? Optional.of(new Zone(zone.group(1), length, true))
                 : name(zone, 2)

@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -46,6 +47,8 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class LoadCommand implements Callable<Integer> {
+    /** The memory for the records of the check. A small heap needs all its room for the batches. */
+    private static final long KEPT_BYTES = (Runtime.getRuntime().maxMemory() - (256 << 20)) / 3;
 
     @Spec
     CommandSpec spec;
@@ -134,7 +137,10 @@ public final class LoadCommand implements Callable<Integer> {
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
         Optional<ApiClient> api = dryRun ? Optional.empty() : Optional.of(connection.connect());
-        FirstPass firstPass = new FirstPass(input, schemas(api), again, new LoadHistory(), pace, report, List.of());
+        // A dry run has no second pass, and a feed would hold the memory for ever.
+        AtomicLong freeBytes = new AtomicLong(dryRun || follow ? 0 : KEPT_BYTES);
+        FirstPass firstPass =
+                new FirstPass(input, schemas(api), again, new LoadHistory(), pace, report, freeBytes, List.of());
         List<SourceFile> opened = new ArrayList<>();
         try {
             if (api.isEmpty()) {

@@ -290,7 +290,7 @@ final class Loader {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             // Each new note can be that of another directory.
             CheckedFile own = identifyByPlace(identifyAmongDirectories(file));
-            if (!own.equals(file)) {
+            if (!own.hashes().equals(file.hashes())) {
                 return written + load(own, plan(own));
             }
             if (plan.isEmpty() || history.isFinished(file.hashes().all())) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class AppendedLinesTest {
                     Clock.fixed(Samples.NOW, ZoneId.of("Europe/Berlin")),
                     Optional.empty(),
                     Optional.empty(),
+                    new AtomicLong(),
                     record -> {});
             AtomicBoolean hasGrown = new AtomicBoolean();
             assertThatThrownBy(() -> file.follow(this::add, skipped::add, open -> {

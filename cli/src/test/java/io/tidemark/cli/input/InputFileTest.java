@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -316,7 +317,8 @@ class InputFileTest {
     private static InputFile check(Path file, String... arguments) {
         InputOptions options = new InputOptions();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
-        return InputFile.check(bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), record -> {});
+        return InputFile.check(
+                bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), new AtomicLong(), record -> {});
     }
 
     static FileBytes bytes(Path path) {

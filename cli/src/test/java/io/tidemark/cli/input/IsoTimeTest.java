@@ -6,9 +6,12 @@ import io.tidemark.Exhaustive;
 import io.tidemark.store.SeededTestRunner;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @Exhaustive
@@ -44,5 +47,21 @@ class IsoTimeTest {
             found += spellings.at(date + rest, 0).isPresent() ? 1 : 0;
         }
         assertThat(found).isGreaterThan(10_000);
+    }
+
+    @Test
+    void zoneDoesNotDependOnTheTextBefore() {
+        List<String> texts = ENDINGS.stream()
+                .flatMap(first -> Stream.of("", "Z", "+02:00", "0").map(second -> "16:00:00" + first + second))
+                .toList();
+        ZoneSpellings used = new ZoneSpellings(ZoneOffset.UTC);
+        for (String text : texts) {
+            Optional<WrittenTime.Zone> expected = new ZoneSpellings(ZoneOffset.UTC).after(text, 8);
+            for (String before : List.of("Z", "z", "+02:00", "-0530", "+02", text.substring(8))) {
+                var unused = used.after(before, 0);
+
+                assertThat(used.after(text, 8)).as(before + ", then " + text).isEqualTo(expected);
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.cli.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +47,14 @@ public record Samples(Path directory, ZoneId machineZone) {
     }
 
     Loaded load(String name, byte[] content, List<String> arguments, Instant now) {
+        Loaded parsedTwice = load(name, content, arguments, now, 0);
+        assertThat(load(name, content, arguments, now, Long.MAX_VALUE).records())
+                .as("the kept records")
+                .isEqualTo(parsedTwice.records());
+        return parsedTwice;
+    }
+
+    private Loaded load(String name, byte[] content, List<String> arguments, Instant now, long freeBytes) {
         try (FileChannel channel = FileChannel.open(Files.write(directory.resolve(name), content))) {
             InputFile file = InputFile.check(
                     new FileBytes(name, channel, channel.size()),
@@ -52,6 +62,7 @@ public record Samples(Path directory, ZoneId machineZone) {
                     Clock.fixed(now, machineZone),
                     Optional.empty(),
                     Optional.empty(),
+                    new AtomicLong(freeBytes),
                     record -> {});
             List<InputRecord> records = new ArrayList<>();
             file.read(records::add);

@@ -1,0 +1,138 @@
+package io.tidemark.cli.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.schemas.record.RecordPart;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeptRecordsTest {
+    private static final Clock CLOCK = Clock.fixed(Samples.NOW, ZoneOffset.UTC);
+    private static final String LINE = "{\"time\":\"2026-05-20T16:00:00Z\"}\n";
+
+    private final AtomicInteger parsed = new AtomicInteger();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void recordsOfAllShapesComeBackEqual() {
+        Random random = new Random(1);
+        List<InputRecord> records =
+                Stream.generate(() -> anyRecord(random)).limit(500).toList();
+        KeptRecords kept = new KeptRecords(new AtomicLong(Long.MAX_VALUE), 0);
+        records.forEach(kept);
+
+        assertThat(recordsOf(kept)).isEqualTo(records);
+        assertThat(recordsOf(kept)).isEqualTo(records);
+    }
+
+    @Test
+    void recordWithoutOwnTimeGetsThatOfTheLaterPass() {
+        KeptRecords kept = new KeptRecords(new AtomicLong(Long.MAX_VALUE), 0);
+        kept.accept(new InputRecord(1, new NewRecord(5, Optional.empty(), Optional.empty(), List.of()), false));
+
+        assertThat(recordsOf(kept))
+                .containsExactly(new InputRecord(
+                        1, new NewRecord(CLOCK.millis(), Optional.empty(), Optional.empty(), List.of()), false));
+    }
+
+    /** The ten records of a file take 16,468 bytes, with the rest of their chunk. */
+    @ParameterizedTest
+    @CsvSource({"0, 30", "16467, 30", "16468, 20", "32936, 10", "49403, 10", "49404, 0"})
+    void onlyFilesBeyondTheSharedLimitAreParsedAgain(long limit, int parsedAgain) throws IOException {
+        AtomicLong freeBytes = new AtomicLong(limit);
+        Path path = Files.writeString(directory.resolve("a.jsonl"), LINE.repeat(10));
+        List<InputFile> files =
+                Stream.generate(() -> check(path, freeBytes)).limit(3).toList();
+        parsed.set(0);
+
+        List<InputRecord> records = new ArrayList<>();
+        files.forEach(file -> file.read(records::add));
+
+        assertThat(records).hasSize(30);
+        assertThat(parsed).hasValue(parsedAgain);
+    }
+
+    @Test
+    void overwrittenFileGivesNoKeptRecord() throws IOException {
+        Path path = Files.writeString(directory.resolve("a.jsonl"), LINE.repeat(10_000));
+        InputFile file = check(path, new AtomicLong(Long.MAX_VALUE));
+        Files.writeString(path, LINE.repeat(9_999) + LINE.replace("16", "17"));
+
+        List<InputRecord> records = new ArrayList<>();
+        assertThatThrownBy(() -> file.read(records::add)).isInstanceOf(FileBytes.ChangedException.class);
+        assertThat(records).isEmpty();
+    }
+
+    private InputFile check(Path path, AtomicLong freeBytes) {
+        SchemaStep counter = new SchemaStep() {
+            @Override
+            public Optional<String> optionForJson() {
+                return Optional.empty();
+            }
+
+            @Override
+            public NewRecord apply(
+                    InputRecord input, Map<RecordPart, Decoded> decoded, Function<String, RuntimeException> refusal) {
+                parsed.incrementAndGet();
+                return input.record();
+            }
+        };
+        return InputFile.check(
+                InputFileTest.bytes(path),
+                Samples.options(List.of()),
+                CLOCK,
+                Optional.empty(),
+                Optional.of(counter),
+                freeBytes,
+                record -> {});
+    }
+
+    private static List<InputRecord> recordsOf(KeptRecords kept) {
+        List<InputRecord> records = new ArrayList<>();
+        kept.forEach(CLOCK, records::add);
+        return records;
+    }
+
+    private static InputRecord anyRecord(Random random) {
+        List<RecordHeader> headers = Stream.generate(() -> new RecordHeader("h" + random.nextInt(), anyBytes(random)))
+                .limit(random.nextInt(3))
+                .toList();
+        return new InputRecord(
+                random.nextLong(),
+                new NewRecord(random.nextInt(1_000) - 1, anyBytes(random), anyBytes(random), headers),
+                true,
+                random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(random.nextInt(3)),
+                random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextLong()));
+    }
+
+    /** Some are missing, some are empty, and some are larger than a chunk. */
+    private static Optional<Bytes> anyBytes(Random random) {
+        byte[] bytes = new byte[random.nextInt(1 << random.nextInt(17))];
+        random.nextBytes(bytes);
+        return random.nextInt(5) == 0 ? Optional.empty() : Optional.of(Bytes.wrap(bytes));
+    }
+}
