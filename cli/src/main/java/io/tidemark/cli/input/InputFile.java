@@ -208,7 +208,7 @@ public final class InputFile {
 
     /** Gives each checked record to the action. */
     public void read(Consumer<InputRecord> action) {
-        if (kept.isComplete()) {
+        if (kept.isComplete) {
             // If the file was overwritten during the check, the kept records mix its old and its new content.
             source.file().requireUnchanged();
             kept.forEach(source.clock(), action);
@@ -290,11 +290,8 @@ public final class InputFile {
     private static InputFile run(Source source, Pass pass) {
         InputSummary.Builder builder = new InputSummary.Builder();
         KeptRecords kept = new KeptRecords(source.freeBytes(), source.file().size());
-        parse(
-                source.options(),
-                source.file().open(),
-                pass.parser(),
-                builder.andThen(kept).andThen(source.progress()));
+        Consumer<InputRecord> takers = builder.andThen(kept).andThen(source.progress());
+        parse(source.options(), source.file().open(), pass.parser(), takers);
         Reading reading = pass.times().finish();
         List<String> notes = new ArrayList<>(pass.parser().notes());
         notes.addAll(pass.times().notes());

@@ -59,9 +59,9 @@ class KeptRecordsTest {
                         1, new NewRecord(CLOCK.millis(), Optional.empty(), Optional.empty(), List.of()), false));
     }
 
-    /** The ten records of a file take 16,468 bytes, with the rest of their chunk. */
+    /** The ten records of a file take 17,190 bytes, with the rest of their chunk. */
     @ParameterizedTest
-    @CsvSource({"0, 30", "16467, 30", "16468, 20", "32936, 10", "49403, 10", "49404, 0"})
+    @CsvSource({"0, 30", "17189, 30", "17190, 20", "34380, 10", "51569, 10", "51570, 0"})
     void onlyFilesBeyondTheSharedLimitAreParsedAgain(long limit, int parsedAgain) throws IOException {
         AtomicLong freeBytes = new AtomicLong(limit);
         Path path = Files.writeString(directory.resolve("a.jsonl"), LINE.repeat(10));
