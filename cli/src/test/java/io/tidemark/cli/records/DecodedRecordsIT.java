@@ -189,6 +189,30 @@ final class DecodedRecordsIT {
     }
 
     @Test
+    void headerWhoseEscapesFitIntoNoJsonPageIsExportedAndLoaded(@TempDir Path folder) throws IOException {
+        String large = topic + "-large";
+        String copy = topic + "-copy";
+        api.createTopic(large, Optional.of(1), Map.of("max.message.bytes", "4000000"));
+        api.createTopic(copy, Optional.of(1), Map.of("max.message.bytes", "4000000"));
+        String text = "\1".repeat(1_200_000);
+        ObjectNode record = JSON.createObjectNode();
+        record.putObject("value").put("type", "STRING").put("data", "v");
+        record.putArray("headers").addObject().put("name", "h").put("value", text.getBytes(UTF_8));
+        api.json(ApiCall.json("POST", ApiCall.topicPath(large) + "/records", record));
+
+        String line = run("read", large);
+        run(
+                "load",
+                copy,
+                Files.writeString(folder.resolve("export.jsonl"), line).toString());
+
+        assertThat(run("read", copy).equals(line)).as("the copy is equal").isTrue();
+        JsonNode header = JSON.readTree(line).at("/headers/0");
+        assertThat(header.path("value").binaryValue()).isEqualTo(text.getBytes(UTF_8));
+        assertThat(header.path("text").asText().equals(text)).as("has the text").isTrue();
+    }
+
+    @Test
     void decodedNumberIsShownWithoutWhatFollowsIt() {
         api.json(ApiCall.json(
                 "POST",
