@@ -43,6 +43,7 @@ import picocli.CommandLine.ParameterException;
 /** Prints records. Nothing in a record acts on a terminal, or becomes a formula in a spreadsheet. Thread-safe. */
 final class RecordPrinter {
     private static final int MAX_COLUMN_WIDTH = 36;
+    private static final int MAX_HELD_BYTES = 16 << 20;
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:|xxx", Locale.ROOT);
 
     /** Spreadsheets run a cell that begins like this, unless it is a plain number. The page's csv.js has the same rule. */
@@ -146,16 +147,21 @@ final class RecordPrinter {
         }
         switch (format) {
             case TABLE -> records.forEach(r -> row(time(r), "" + r.partition(), "" + r.offset(), tableCells(r)));
-            // To check whether values are JSON takes most of the time of an export, so all cores do it.
-            case JSONL, JSON ->
-                (fields.isEmpty() ? records.parallelStream() : records.stream())
-                        .map(this::json)
-                        .toList()
-                        .forEach(this::line);
+            case JSONL, JSON -> jsonLines(records).forEach(this::line);
             case CSV -> records.forEach(r -> csvRow(time(r), r.partition() + "," + r.offset(), cells(r)));
             case VALUE -> records.forEach(record -> value(record.value()));
         }
         out.send();
+    }
+
+    /** To check whether values are JSON takes most of the time of an export, so all cores do it if the lines fit into memory. */
+    private Stream<List<Bytes>> jsonLines(List<ReadRecord> records) {
+        long bytes = records.stream()
+                .mapToLong(record -> (long) record.key().size() + record.value().size())
+                .sum();
+        return fields.isEmpty() && bytes <= MAX_HELD_BYTES
+                ? records.parallelStream().map(this::json).toList().stream()
+                : records.stream().map(this::json);
     }
 
     /** Names the fields that were missing in all printed records. They are probably misspelled. */

@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tidemark.cli.client.Output;
+import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,5 +52,30 @@ class RecordPrinterTest {
                 .isEqualTo(times.stream()
                         .map(ms -> expected.format(Instant.ofEpochMilli(ms)) + ",0,0,,")
                         .toList());
+    }
+
+    @Test
+    void jsonLinesOfALongTailAreNotHeldAllAtOnce() {
+        Payload value = Payload.of("x".repeat(1 << 20));
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
+        AtomicInteger printedBeforeLast = new AtomicInteger();
+        List<ReadRecord> records = new AbstractList<>() {
+            @Override
+            public ReadRecord get(int offset) {
+                printedBeforeLast.set(json.size());
+                return new ReadRecord(0, offset, 0, "CreateTime", NONE, value, NONE, MissingNode.getInstance());
+            }
+
+            @Override
+            public int size() {
+                return 20;
+            }
+        };
+
+        new RecordPrinter(new Output(json), RecordPrinter.Format.JSONL, List.of(), ZoneOffset.UTC, false)
+                .print(records);
+
+        assertThat(printedBeforeLast).hasValueGreaterThan(18 << 20);
+        assertThat(json.toString(UTF_8)).hasLineCount(20);
     }
 }
