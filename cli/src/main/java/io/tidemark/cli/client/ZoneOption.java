@@ -48,17 +48,17 @@ public final class ZoneOption {
         }
     }
 
-    /** Warns if one end of a range is read in the zone of this machine, although the other end names a different zone. */
-    public void warnOfTwoZones(String option, String text, ZonedDateTime start, ZonedDateTime otherEnd) {
+    /** Throws if one end of a range is read in the zone of this machine, although the other end names a different zone. */
+    public void refuseTwoZones(String option, String text, ZonedDateTime start, ZonedDateTime otherEnd) {
         ZoneId machine = ZoneId.systemDefault();
         if (zone.isEmpty() && !otherEnd.getOffset().equals(machine.getRules().getOffset(otherEnd.toInstant()))) {
             AtomicBoolean namesNoZone = new AtomicBoolean();
             new TypedTimes(Clock.fixed(now, machine), zone, () -> namesNoZone.set(true)).parse(text, start);
             if (namesNoZone.get()) {
-                spec.commandLine()
-                        .getErr()
-                        .println("tidemark: " + option + " names no zone, so it is in " + machine + ", and not in "
-                                + otherEnd.getZone() + " like the other end. --zone gives both ends one zone.");
+                throw new ParameterException(
+                        spec.commandLine(),
+                        option + " names no zone, so it can be in " + otherEnd.getZone() + " like the other end, or in "
+                                + machine + " like this machine. Add --zone with the one that you mean.");
             }
         }
     }
@@ -75,17 +75,10 @@ public final class ZoneOption {
     /** Works like {@link #parse(String, String)} for an option that deletes or skips all records before its time. */
     public Instant parseCut(String option, String text) {
         Instant time = parse(option, text);
-        if (text.strip().matches("\\d{4}") && time.isAfter(now)) {
+        if (text.strip().matches("\\d{4}")) {
             throw new ParameterException(
                     spec.commandLine(),
-                    option + " takes a time, not an offset. If you mean that future year, write " + text.strip()
-                            + "-01.");
-        }
-        if (text.strip().matches("\\d{4}")) {
-            spec.commandLine()
-                    .getErr()
-                    .println("tidemark: " + option + " " + text.strip() + " is a year, and no offset. " + text.strip()
-                            + "-01 means the same, without this warning.");
+                    option + " takes a time, not an offset. If you mean that year, write " + text.strip() + "-01.");
         }
         return time;
     }

@@ -56,9 +56,9 @@ final class RangeOptions {
         Optional<ZonedDateTime> typedFirst = from.map(text -> times.parse("--from", text, Optional.empty()));
         Optional<ZonedDateTime> typedEnd = to.map(text -> times.parse("--to", text, typedFirst));
         if (typedFirst.isPresent() && typedEnd.isPresent()) {
-            times.warnOfTwoZones(
+            times.refuseTwoZones(
                     "--from", from.orElseThrow(), times.typedTimes().now(), typedEnd.get());
-            times.warnOfTwoZones("--to", to.orElseThrow(), typedFirst.get(), typedFirst.get());
+            times.refuseTwoZones("--to", to.orElseThrow(), typedFirst.get(), typedFirst.get());
         }
         TypedSpan range = span.orElseGet(() -> TypedSpan.of(typedFirst, typedEnd));
         Optional<Instant> first = range.first();

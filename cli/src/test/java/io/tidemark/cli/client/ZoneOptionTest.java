@@ -3,8 +3,6 @@ package io.tidemark.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,19 +12,14 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ZoneOptionTest {
 
     @Test
-    void cutRefusesAFutureYearAndWarnsOfAPastOne() {
+    void cutRefusesAYearThatCouldBeAnOffset() {
         ZoneOption times = new ZoneOption();
-        StringWriter err = new StringWriter();
-        times.spec = new CommandLine(CommandSpec.create())
-                .setErr(new PrintWriter(err))
-                .getCommandSpec();
+        times.spec = new CommandLine(CommandSpec.create()).getCommandSpec();
         times.zone = Optional.of(ZoneOffset.UTC);
 
         assertThatThrownBy(() -> times.parseCut("--before", "2099")).hasMessageContaining("write 2099-01");
         assertThat(times.parseCut("--before", "2099-01")).isEqualTo("2099-01-01T00:00:00Z");
-        assertThat(times.parseCut("--before", "2022")).isEqualTo("2022-01-01T00:00:00Z");
-        assertThat(err.toString())
-                .contains("--before 2022 is a year, and no offset")
-                .hasLineCount(1);
+        assertThatThrownBy(() -> times.parseCut("--before", "2022")).hasMessageContaining("write 2022-01");
+        assertThat(times.parseCut("--before", "2022-01")).isEqualTo("2022-01-01T00:00:00Z");
     }
 }

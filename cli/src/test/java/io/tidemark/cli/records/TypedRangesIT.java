@@ -169,21 +169,26 @@ class TypedRangesIT {
         UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to now                        |
         UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to 2024-05-02 --zone UTC      |
         Europe/Oslo  | --from 2024-01-01 --to 2024-05-01T10:00+02:00                        |
+        Europe/Oslo  | --from 2024-01-01 --to 1779235200                                    |
+        Europe/Oslo  | --from 1700000000000 --to 2024-05-01                                 |
+        Europe/Oslo  | --from -3650d --to 2024-05-01T10:00Z                                 |
+        Europe/Oslo  | --from 2024-01-01T00:00Z --to 1779235200                             |
         JST-9        | --from 2024-05-01                                                    |
         UTC0         | --from 2024-05-01                                                    |
         GMT          | --from 2024-05-01                                                    |
         """)
-    void timeInAZoneThatWasProbablyNotMeantWarns(
-            String zone, String range, @Nullable String warning, @TempDir Path directory)
+    void endWithoutAZoneIsRefusedBesideAnEndInAnotherZone(
+            String zone, String range, @Nullable String refusal, @TempDir Path directory)
             throws IOException, InterruptedException {
         CommandResult result =
                 CommandProcess.run(directory, SERVER.url().toString(), "TZ=" + zone + " tidemark read hours " + range);
 
-        assertThat(result.status()).as(result.err()).isZero();
-        if (warning == null) {
+        assertThat(result.status()).as(result.err()).isEqualTo(refusal == null ? 0 : 2);
+        if (refusal == null) {
             assertThat(result.err()).isEmpty();
         } else {
-            assertThat(result.err()).containsOnlyOnce(warning).contains("--zone");
+            assertThat(result.err()).containsOnlyOnce(refusal).contains("--zone");
+            assertThat(result.out()).isEmpty();
         }
     }
 
