@@ -6,23 +6,29 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.TopicPages;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
-import java.util.ArrayDeque;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Finds the records that were written last, mixed by time. Among records of one time, a later partition counts as newer.
+ * Finds the records that were written last, mixed by time. Of the last records of a partition, each counts as new as the
+ * newest one before it, because it was written later. Among records of one time, a later partition counts as newer.
  *
- * <p>One read backwards spares many partitions a request each. It mixes them in the same way, but prefers an earlier partition.
- * So it goes on until it has passed the time of the oldest record that is wanted, and its records are mixed again.
+ * <p>One read backwards spares many partitions a request each. It prefers an earlier partition, so it goes on until it has
+ * passed the time of the oldest record that is wanted. A late record holds its partition back in that read, so a second
+ * read looks for the partitions that must be asked by themselves.
  */
 record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int count) {
     /** If more records have one time, it is cheaper to ask the later partitions until they have given enough of them. */
     private static final int MAX_TIES = 5_000;
+
+    private record Ranked(long timeMs, ReadRecord record) {}
 
     List<ReadRecord> of(List<PartitionTail> partitions) {
         if (partitions.size() == 1 || count == 0) {
@@ -30,15 +36,19 @@ record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int c
         }
         Map<Integer, List<ReadRecord>> found = readBackwards(partitions);
         return partitions.parallelStream()
-                .map(partition -> {
-                    List<ReadRecord> own = found.getOrDefault(partition.number(), List.of());
-                    // The route of a partition marks no record as aborted, and explains one that is too large.
-                    return own.stream().allMatch(record -> record.flags().isEmpty()) ? own : partition.last(count);
-                })
-                .reduce(List.of(), this::newest);
+                .map(partition -> Optional.ofNullable(found.get(partition.number()))
+                        // The route of a partition marks no record as aborted, and explains one that is too large.
+                        .filter(own ->
+                                own.stream().allMatch(record -> record.flags().isEmpty()))
+                        .orElseGet(() -> partition.last(count)))
+                .map(this::ranked)
+                .reduce(List.of(), this::newest)
+                .stream()
+                .map(Ranked::record)
+                .toList();
     }
 
-    /** Returns the last records of each partition, at least as far as they are wanted. */
+    /** Returns the last records of each partition, at least as far as they are wanted. Leaves out those that it cannot tell. */
     private Map<Integer, List<ReadRecord>> readBackwards(List<PartitionTail> partitions) {
         ObjectNode query = JsonNodeFactory.instance.objectNode();
         query.put("order", "newest").put("isolation_level", source.isolation());
@@ -48,6 +58,7 @@ record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int c
         List<ReadRecord> read = new ArrayList<>();
         long oldestMs = Long.MAX_VALUE;
         boolean hasPassed = false;
+        boolean hasAll = false;
         while (!hasPassed && read.size() < count + MAX_TIES) {
             query.put("limit", read.size() < count ? count - read.size() + 10 : Math.min(MAX_TIES, 8 * read.size()));
             Page page = new TopicPages(api, source.topic, TopicPages.Form.JSON).fetch(query);
@@ -58,11 +69,13 @@ record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int c
                 hasPassed |= Math.max(-1, record.timestampMs()) < oldestMs;
                 read.add(record);
             }
-            hasPassed |= page.isLast();
+            hasAll = page.isLast();
+            hasPassed |= hasAll;
             page.nextToken().ifPresent(token -> query.put("page_token", token));
         }
         Collections.reverse(read);
         Map<Integer, List<ReadRecord>> found = read.stream().collect(Collectors.groupingBy(ReadRecord::partition));
+        partitions.forEach(partition -> found.putIfAbsent(partition.number(), List.of()));
         for (int i = partitions.size() - 1, missing = hasPassed ? 0 : count; i >= 0 && missing > 0; i--) {
             List<ReadRecord> own = partitions.get(i).last(count);
             found.put(partitions.get(i).number(), own);
@@ -70,19 +83,57 @@ record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int c
                 missing--;
             }
         }
+        if (!hasAll) {
+            removeCutShort(found, query, hasPassed ? oldestMs : Math.min(oldestMs, Long.MAX_VALUE - 1) + 1);
+        }
         return found;
     }
 
-    /** Mixes two lists by time, from their ends. Each keeps its order. */
-    private List<ReadRecord> newest(List<ReadRecord> first, List<ReadRecord> second) {
-        Deque<ReadRecord> mixed = new ArrayDeque<>();
-        int i = first.size() - 1;
-        int j = second.size() - 1;
-        while (mixed.size() < count && (i >= 0 || j >= 0)) {
-            boolean isFirstNewer = j < 0
-                    || (i >= 0 && first.get(i).timestampMs() > second.get(j).timestampMs());
-            mixed.addFirst(isFirstNewer ? first.get(i--) : second.get(j--));
+    /**
+     * Removes each partition that has a record from this time on, before those that were found. Removes all partitions
+     * if that range is too large to be checked.
+     */
+    private void removeCutShort(Map<Integer, List<ReadRecord>> found, ObjectNode query, long fromMs) {
+        query.remove("page_token");
+        query.put("limit", MAX_TIES);
+        if (fromMs >= 0) {
+            query.put(
+                    "from",
+                    Instant.ofEpochMilli(Math.min(fromMs, TimeRanking.LAST_BOUND_MS))
+                            .toString());
         }
-        return List.copyOf(mixed);
+        for (int left = count + MAX_TIES; left > 0; ) {
+            Page page = new TopicPages(api, source.topic, TopicPages.Form.RAW).fetch(query);
+            for (ReadRecord record : page.records()) {
+                found.computeIfPresent(
+                        record.partition(),
+                        (partition, own) ->
+                                own.isEmpty() || record.offset() < own.get(0).offset() ? null : own);
+            }
+            if (page.isLast()) {
+                return;
+            }
+            left -= page.records().size();
+            query.put("page_token", page.nextToken().orElseThrow());
+        }
+        found.clear();
+    }
+
+    private List<Ranked> ranked(List<ReadRecord> own) {
+        List<Ranked> ranked = new ArrayList<>();
+        long newestMs = Long.MIN_VALUE;
+        for (ReadRecord record : own.subList(Math.max(0, own.size() - count), own.size())) {
+            newestMs = Math.max(newestMs, record.timestampMs());
+            ranked.add(new Ranked(newestMs, record));
+        }
+        return ranked;
+    }
+
+    /** The sort is stable, so each partition keeps its order. */
+    private List<Ranked> newest(List<Ranked> first, List<Ranked> second) {
+        return Stream.concat(first.stream(), second.stream())
+                .sorted(Comparator.comparingLong(Ranked::timeMs))
+                .skip(Math.max(0, first.size() + second.size() - count))
+                .toList();
     }
 }

@@ -30,8 +30,7 @@ final class TimeRanking {
     private static final int MIN_RECORDS_OF_A_READ = 1_000;
 
     /** The API takes no later bound. A wider range only costs time. */
-    private static final long LAST_BOUND_MS =
-            Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
+    static final long LAST_BOUND_MS = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
     private final ObjectNode query;
     private final Reader reader;

@@ -16,14 +16,13 @@ import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -50,7 +49,7 @@ final class TailCommandIT {
     TailCommandIT() throws IOException {}
 
     @ParameterizedTest
-    @CsvSource({"1, 3", "30, 4", "3000, 6"})
+    @CsvSource({"1, 4", "30, 5", "3000, 6"})
     void manyPartitionsNeedFewRequests(int recordsOfASecond, int requests) {
         List<Written> log = IntStream.range(0, 6_000)
                 .mapToObj(i -> new Written(i * 7 % 60, i / recordsOfASecond, "v" + i))
@@ -58,6 +57,25 @@ final class TailCommandIT {
 
         assertThat(tail(write(60, log), "-n10")).isEqualTo(expected(log, 10));
         assertThat(proxy.requests()).isEqualTo(requests);
+    }
+
+    @Test
+    void lateRecordDoesNotHideItsPartition() {
+        List<Written> log = IntStream.rangeClosed(0, 40)
+                .mapToObj(i -> i < 40 ? new Written(i % 2, 100 + i, "v" + i) : new Written(1, 0, "late"))
+                .toList();
+
+        assertThat(tail(write(2, log), "-n4")).containsExactly("v37", "v38", "v39", "late");
+    }
+
+    @Test
+    @Exhaustive
+    void lateRecordsBeforeTooManyNewerOnesLetEachPartitionBeAsked() {
+        List<Written> log = IntStream.range(0, 12_000)
+                .mapToObj(i -> new Written(i % 3, i < 11_997 ? 100 + i : 0, "v" + i))
+                .toList();
+
+        assertThat(tail(write(3, log), "-n5")).isEqualTo(expected(log, 5));
     }
 
     @Test
@@ -114,17 +132,17 @@ final class TailCommandIT {
         assertThat(partitions).allMatch(each -> each.next(Duration.ZERO).isEmpty());
     }
 
-    /** A record counts as old as the oldest one behind it in its partition. */
+    /** A record counts as new as the newest one before it, among the last records of its partition. */
     private static List<String> expected(List<Written> log, int count) {
-        List<Written> backwards = new ArrayList<>(log);
-        Collections.reverse(backwards);
-        Map<Integer, Integer> oldest = new HashMap<>();
-        backwards.replaceAll(each ->
-                new Written(each.partition(), oldest.merge(each.partition(), each.second(), Math::min), each.value()));
-        Collections.reverse(backwards);
-        return backwards.stream()
+        Map<Integer, Integer> newest = new HashMap<>();
+        List<Written> last = log.stream().collect(Collectors.groupingBy(Written::partition)).values().stream()
+                .flatMap(own -> own.stream().skip(Math.max(0, own.size() - count)))
+                .map(each -> new Written(
+                        each.partition(), newest.merge(each.partition(), each.second(), Math::max), each.value()))
+                .toList();
+        return last.stream()
                 .sorted(Comparator.comparingInt(Written::second).thenComparingInt(Written::partition))
-                .skip(Math.max(0, log.size() - count))
+                .skip(Math.max(0, last.size() - count))
                 .map(Written::value)
                 .toList();
     }
