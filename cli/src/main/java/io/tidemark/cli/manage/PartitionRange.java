@@ -8,7 +8,9 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.client.page.Page;
 import io.tidemark.topic.DroppedOffsets;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The offsets that a partition has: from {@code start} on, and below {@code end}. */
 record PartitionRange(String topic, int partition, long start, long end, DroppedOffsets dropped) {
@@ -73,11 +76,33 @@ record PartitionRange(String topic, int partition, long start, long end, Dropped
         // In a list, a negative time would have a special meaning, such as "latest".
         Map<Integer, Long> found =
                 time.isBefore(Instant.EPOCH) ? new HashMap<>() : lookUpTogether(api, topic, ranges, time);
-        for (PartitionRange range : ranges) {
-            long offset = found.computeIfAbsent(range.partition, missing -> range.lookUp(api, time));
-            found.put(range.partition, offset < 0 ? range.end : range.nearest(offset));
+        return ranges.parallelStream().collect(Collectors.toMap(PartitionRange::partition, range -> {
+            long offset = Optional.ofNullable(found.get(range.partition)).orElseGet(() -> range.lookUp(api, time));
+            return offset < 0 || offset >= range.end ? range.end : range.pastMarkers(api, time, offset);
+        }));
+    }
+
+    /** A lookup also finds the marker of a transaction, which has the time of the commit. A read finds only records. */
+    private long pastMarkers(ApiClient api, Instant time, long found) {
+        ObjectNode query = JsonNodeFactory.instance.objectNode();
+        query.put("from", time.toString()).put("partition", partition).put("order", "partition");
+        query.put("isolation_level", "read_uncommitted").put("limit", 1);
+        try {
+            TopicPages pages = new TopicPages(api, topic, TopicPages.Form.JSON);
+            Page page = pages.fetch(query);
+            while (page.records().isEmpty() && !page.isLast()) {
+                page = pages.fetch(query.put("page_token", page.nextToken().orElseThrow()));
+            }
+            return page.records().isEmpty()
+                    ? end
+                    : nearest(page.records().get(0).offset());
+        } catch (ApiRefusal e) {
+            // A caller may have the right to delete records, but not to read them.
+            if (e.status() != 403) {
+                throw e;
+            }
+            return nearest(found);
         }
-        return found;
     }
 
     /** Leaves out what is refused. A request for one partition then gives the offset, or the exact error. */

@@ -3,8 +3,14 @@ package io.tidemark.cli.manage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.server.FreePort;
@@ -17,6 +23,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class ManageCommandsIT {
     @AutoClose
@@ -246,6 +253,33 @@ class ManageCommandsIT {
         assertThat(run("topics trim old --before-offset 0 --partition 0")).contains("\"deleted\":0");
         run("topics trim old --before-offset 3 --partition 0");
         assertThat(run("read old").lines()).hasSize(2).allMatch(line -> line.contains("\"partition_id\":1"));
+    }
+
+    @Test
+    void trimGoesPastTheMarkersOfOldRecordsUnlessItMayNotRead() throws IOException {
+        run("topics create backfill --partitions 1");
+        ApiClient api = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + SERVER.url())
+                .connect();
+        for (int day = 1; day <= 4; day++) {
+            ObjectNode id = JsonNodeFactory.instance.objectNode().put("transactional_id", "backfill");
+            JsonNode answer = api.json(ApiCall.json("POST", "/producers", id));
+            ObjectNode producer = ((ObjectNode) answer).retain("producer_id", "producer_epoch");
+            ObjectNode record =
+                    id.put("partition_id", 0).put("base_sequence", 0).setAll(producer);
+            record.put("timestamp", "2026-05-0" + day + "T00:00:00Z");
+            api.json(ApiCall.json("POST", "/topics/backfill/records", record));
+            api.json(ApiCall.json("POST", "/transactions/backfill:end", producer.put("committed", true)));
+        }
+
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            proxy.refuse(403, request -> request.contains("records:read"));
+            CommandResult refused = CommandResult.of(
+                    "topics", "trim", "backfill", "--before=2026-05-03T00:00Z", "--url=" + proxy.url());
+            assertThat(refused.out()).contains("\"log_start_offset\":1,");
+        }
+        assertThat(run("topics trim backfill --before 2026-05-03T00:00Z")).contains("\"log_start_offset\":4,");
+        assertThat(run("read backfill").lines()).hasSize(2);
+        assertThat(run("topics trim backfill --before 2026-06-01T00:00Z")).contains("\"log_start_offset\":8,");
     }
 
     @Test
