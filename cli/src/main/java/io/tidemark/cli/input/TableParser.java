@@ -24,6 +24,9 @@ final class TableParser implements RecordParser {
     private static final String WRONG_QUOTE = "a quote is not closed, or text follows it. Inside quotes, write a quote"
             + " twice. If quotes are ordinary text between tabs, give --format tsv.";
 
+    private static final String QUOTED_CELL = "a cell between tabs is in quotes. If they only enclose its text, as a"
+            + " spreadsheet writes them, give --format csv. If they belong to the text, give --format tsv.";
+
     private static final String NO_HEADER = "the first row has a time, so it is not a header. Name the columns with"
             + " --columns, or give --format log to keep each line as it is.";
 
@@ -32,6 +35,7 @@ final class TableParser implements RecordParser {
     private final TimeAndKeyFields fields;
     private final BadRows badRows;
     private final long loadedUnfiltered;
+    private final boolean doubtsQuotes;
 
     /** The header and the rows above it. Each file that was joined to this one repeats them. */
     private final Set<List<String>> topRows = new HashSet<>();
@@ -52,6 +56,7 @@ final class TableParser implements RecordParser {
         this.badRows = badRows;
         this.names = checkedNames(options.columns, "--columns has");
         this.loadedUnfiltered = options.loadedUnfiltered;
+        this.doubtsQuotes = options.format.isEmpty() && !shape.syntax().isQuoteCharacterSet();
         topRows.add(names);
     }
 
@@ -88,7 +93,17 @@ final class TableParser implements RecordParser {
         emptyRows--;
     }
 
+    private static boolean isQuoted(String cell) {
+        return cell.length() > 1
+                && cell.startsWith("\"")
+                && cell.endsWith("\"")
+                && !cell.substring(1, cell.length() - 1).replace("\"\"", "").contains("\"");
+    }
+
     private Optional<InputRecord> take(long line, CSVRecord row) {
+        if (doubtsQuotes && row.stream().anyMatch(TableParser::isQuoted)) {
+            badRows.doubt(new InputException(line, QUOTED_CELL));
+        }
         if (row.get(0).isBlank() && row.stream().allMatch(String::isBlank)) {
             emptyRows++;
         } else if (names.isEmpty()) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class InputFileTest {
@@ -277,6 +278,24 @@ class InputFileTest {
     void quotesInATsvFileAreText() throws IOException {
         assertThat(records(check(write("a.tsv", "2024-03-09\t\"a\n"), "--columns=t,v")))
                 .containsExactly("2024-03-09T00:00:00Z - {\"t\":\"2024-03-09\",\"v\":\"\\\"a\"}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--time=t", "--skip-bad"})
+    void cellInQuotesBetweenTabsNeedsTheFormat(String option) throws IOException {
+        Path file =
+                write("a.txt", "t\tv\n" + "2024-03-09\t\"a\" or \"b\"\n".repeat(2) + "2024-03-09\t\"27\"\" wide\"\n");
+        Path quoted = write("b.txt", "t\tv\n2024-03-09\t\"27\"\" wide\"\n");
+
+        assertThatThrownBy(() -> check(file, option)).hasMessageContainingAll("line 4", "--format csv", "--format tsv");
+        assertThat(records(check(quoted, "--format=csv")))
+                .singleElement()
+                .asString()
+                .endsWith("\"27\\\" wide\"}");
+        assertThat(records(check(quoted, "--format=tsv")))
+                .singleElement()
+                .asString()
+                .endsWith("\"\\\"27\\\"\\\" wide\\\"\"}");
     }
 
     @Test
