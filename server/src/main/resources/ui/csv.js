@@ -3,7 +3,7 @@
 import { decodedText } from './decoded.js';
 
 /** Spreadsheets run a cell that begins like this, unless it is a plain number. */
-const FORMULA = /^(?![+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?$)([ \t-\r]*[=+\-@＝＋－＠]|[\t\r])/;
+const FORMULA = /^(?![+-]?[.,]?\d[\d.,]*([eE][+-]?\d+)?$)([ \t-\r]*[=+\-@＝＋－＠]|[\t\r])/;
 
 /** The cells that the command puts in quotes. */
 const NEEDS_QUOTES = /^[\0-#]|[",\r\n]|[\0- ]$/;

@@ -48,7 +48,7 @@ final class RecordPrinter {
 
     /** Spreadsheets run a cell that begins like this, unless it is a plain number. The page's csv.js has the same rule. */
     private static final Pattern FORMULA =
-            Pattern.compile("(?![+-]?(\\d+(\\.\\d*)?|\\.\\d+)([eE][+-]?\\d+)?\\z)(\\s*[=+\\-@＝＋－＠]|[\\t\\r])");
+            Pattern.compile("(?![+-]?[.,]?\\d[\\d.,]*([eE][+-]?\\d+)?\\z)(\\s*[=+\\-@＝＋－＠]|[\\t\\r])");
 
     /** Deeper values are printed as strings, because programs such as jq refuse them. */
     private static final JsonFactory JSON = JsonFactory.builder()

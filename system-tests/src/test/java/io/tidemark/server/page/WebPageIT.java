@@ -328,7 +328,7 @@ class WebPageIT {
                 "{topic_name: 'same', configs: [{name: 'retention.ms', value: '-1'},"
                         + " {name: 'message.timestamp.after.max.ms', value: '" + Long.MAX_VALUE + "'}]}");
         String texts = """
-            ['-5', '+1.5e-3', '-.5', '-5+1', '-5\\n', '-', '', '\\ufeffé', '\\u00a0=1', '😀', ...[...Array(96).keys()]
+            ['-5', '-1.200,50', '+1.5e-3', '-.5', '-5+1', '-5\\n', '-', '', '\\ufeffé', '\\u00a0=1', '😀', ...[...Array(96).keys()]
               .map(i => String.fromCharCode(i)).flatMap(c => [c + 'a', 'a' + c + 'a', 'a' + c, c + '=1'])]""";
         send(
                 "POST",
