@@ -385,7 +385,7 @@ final class IamActionCollector {
     /** Lets a function fail until it has a dead letter, in a partition that was added after the function. */
     private void queueWithFunction(int round) {
         String topic = TOPICS + "/called" + round;
-        String queue = topic + "/queues/callers";
+        String queue = topic + "/queues/callers" + round;
         call("POST", TOPICS, "{\"topic_name\":\"called" + round + "\",\"partitions_count\":1}");
         call("PUT", queue, "{\"retry_backoff_ms\":0}");
         call("PUT", queue + "/function", "{\"function\":\"function\"}");
@@ -396,7 +396,7 @@ final class IamActionCollector {
         call("POST", queue + ":resume", "");
         call("POST", queue + ":redrive", "");
         wake(Map.of());
-        if (call("GET", queue, "").path("dead_letters").asLong() != 2L * round) {
+        if (call("GET", queue, "").path("dead_letters").asLong() != 2) {
             throw new IllegalStateException("The function of the queue did not get its record and its dead letter.");
         }
         call("DELETE", queue + "/function", "");
