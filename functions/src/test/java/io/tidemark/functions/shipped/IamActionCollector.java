@@ -346,6 +346,10 @@ final class IamActionCollector {
             call("GET", TOPICS + "/" + topic + "/histogram?isolation_level=read_committed", "");
             String query = "{\"topic_name\":\"" + topic + "\",\"partition_id\":0,\"timestamp\":2}";
             call("POST", "/v3/clusters/roles/offsets:list", "{\"partitions\":[" + query + "," + query + "]}");
+            call(
+                    "POST",
+                    TOPICS + "/" + topic + "/offsets:list",
+                    "{\"partitions\":[{\"partition_id\":0,\"timestamp\":2}]}");
         }
     }
 
