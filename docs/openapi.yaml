@@ -1334,13 +1334,22 @@ paths:
               required: [from]
               additionalProperties: false
               properties:
-                from: {type: [string, integer], description: RFC 3339 or epoch milliseconds}
-                to: {type: [string, integer, "null"], description: the first time that is left out}
+                from:
+                  anyOf:
+                    - {type: integer, format: int64, minimum: 0}
+                    - $ref: "#/components/schemas/TimestampText"
+                to:
+                  description: the first time that is left out
+                  anyOf:
+                    - {type: integer, format: int64, minimum: 0}
+                    - $ref: "#/components/schemas/TimestampText"
+                    - type: "null"
                 key: {type: [string, "null"]}
                 where: {type: [string, "null"]}
                 where_ignore_case: {type: [boolean, "null"]}
-                filters: {type: [array, string, "null"], items: {type: object, additionalProperties: true}}
-                decimal_mark: {enum: [point, comma, null]}
+                filters:
+                  description: an array of up to 10 patterns, or its JSON text
+                decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
               examples:
                 - {from: "2026-12-21T09:00:00Z", to: "2026-12-21T10:00:00Z", where: city=Oslo}
       responses:
@@ -3742,7 +3751,7 @@ components:
       additionalProperties: false
       properties:
         password: {type: string, minLength: 1, maxLength: 1024}
-        must_exist: {type: boolean, default: false, description: true to get status 404 instead of adding a missing user}
+        must_exist: {type: boolean, description: true to get status 404 instead of adding a missing user}
     AclList:
       type: object
       required: [kind, metadata, data]
