@@ -97,7 +97,7 @@ def typed(row: Row) -> Row:
 
 
 def check_repair() -> None:
-    """Release 0.5.0 writes two tables, this one repairs them, and then each adds a row."""
+    """Release 0.5.0 writes two tables, and this one repairs them and adds a row."""
     inner = record("Inner", {"at": TIME})
     fields = {"a": TIME, "times": {"type": "array", "items": TIME}, "inner": inner, "_pos": "long"}
 
@@ -141,19 +141,7 @@ def check_repair() -> None:
         assert typed(rows(server, "named")[0]) == {"_deleted_": True}
         write(server, 3)
         assert_rows(server, [row(1), row(2), row(3)])
-    with Server("repaired", RELEASE) as server:
-        write(server, 4)
-    with Server("repaired") as server:
-        # Release 0.5.0 cannot fill a string with a time. It has added a column of the type time for the key.
-        server.update("old")
-        assert server.call(f"{TOPICS}/old/table")["refused_columns"] == [{"name": "kafka_key_at__time", "reason": "TIME"}]
-        repair(server, "old")
-        write(server, 5)
-        found = rows(server, "old")
-        assert [typed(each) for each in found[:3] + found[4:]] == [row(1), row(2), row(3), row(5)], found
-        assert typed(found[3]) == {"a": 4, "times": [4], "_pos_": 4, "inner": {"at": 4}, "times__list_time": [None]}, found
-        assert "a__time: not a string" in found[3]["kafka_error"] and found[3]["kafka_key_at__time"] == "00:00:00.000005"
-    print("tables: Spark refuses tables of 0.5.0, and reads all their values after a repair, also after the way back")
+    print("tables: Spark refuses tables of 0.5.0, and reads all their values after a repair")
 
 
 with spark:

@@ -1,6 +1,6 @@
 """Compares what DuckDB and pyiceberg read with a consumer: after changed schemas, kills, compaction and an upgrade.
 
-usage: tables_over_time.py DIRECTORY RELEASE     RELEASE is the start script of 0.3.0
+usage: tables_over_time.py DIRECTORY RELEASE LAST     RELEASE is the start script of 0.3.0, and LAST that of the last release
 """
 
 import io
@@ -334,10 +334,10 @@ def check_compacted(server: Server) -> None:
     print(f"tables: a compacted topic has all 600 rows, and its second view the {len(state)} keys of a consumer")
 
 
-def check_release() -> None:
-    """The releases take turns. Before the last turn, the table goes back to a snapshot of the earlier one."""
+def check_release(last: str) -> None:
+    """The releases take turns. Before the last turn, the table goes back to a snapshot of the first one."""
     topic = "visits"
-    for turn, (script, commits) in enumerate([(RELEASE, 11), ("./tidemark", 1), (RELEASE, 1), ("./tidemark", 1)]):
+    for turn, (script, commits) in enumerate([(RELEASE, 11), ("./tidemark", 1), (last, 1), ("./tidemark", 1)]):
         with Server("upgraded", script) as server:
             if turn == 0:
                 server.create(topic, {"tidemark.table.columns": "id long"})
@@ -354,7 +354,7 @@ def check_release() -> None:
                 server.write(topic, [{"value": json.dumps({"id": i}), "partition": i % PARTITIONS} for i in range(5)])
                 server.update(topic)
             server.assert_rows(topic, server.consume(topic), lambda record: json.loads(record.value()))
-    print("tables: a table of 0.3.0 is exact after an upgrade, the way back, a rollback and a lost entry")
+    print("tables: a table of 0.3.0 is exact after an upgrade, the way back to the last release, a rollback and a lost entry")
 
 
 if __name__ == "__main__":
@@ -364,4 +364,4 @@ if __name__ == "__main__":
         check_change_data(current)
         check_compacted(current)
         check_kills(current)
-    check_release()
+    check_release(sys.argv[3])
