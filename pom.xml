@@ -34,7 +34,7 @@
     <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
     <!-- Tests with this tag run in ".ci/run exhaustive". -DexcludedGroups= runs them with all others. -->
     <excludedGroups>exhaustive</excludedGroups>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Tidemark. All modules and scripts take it from here. -->
@@ -50,58 +50,64 @@
     <!-- Large memory pages make the tests faster. If the system has none, Java must not fail or print a warning. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:pagesize=off --enable-native-access=ALL-UNNAMED</test.jvm>
     <tidemark.localstack>false</tidemark.localstack>
-    <version.archunit>1.5.0</version.archunit>
+    <version.archunit>1.5.1</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.avro>1.12.2</version.avro>
-    <version.aws-sdk>2.57.8</version.aws-sdk>
-    <version.commons-collections>4.5.0</version.commons-collections>
+    <version.aws-sdk>2.59.7</version.aws-sdk>
+    <version.caffeine>3.3.1</version.caffeine>
+    <version.commons-collections>4.6.0</version.commons-collections>
     <version.commons-csv>1.14.1</version.commons-csv>
-    <version.commons-validator>1.10.1</version.commons-validator>
+    <version.commons-io>2.22.0</version.commons-io>
+    <version.commons-validator>1.11.0</version.commons-validator>
     <version.corretto-crypto>2.5.0</version.corretto-crypto>
-    <version.error-prone>2.42.0</version.error-prone>
-    <version.event-ruler>1.8.1</version.event-ruler>
-    <version.h2>2.3.232</version.h2>
+    <version.error-prone>2.54.0</version.error-prone>
+    <version.event-ruler>2.1.0</version.event-ruler>
+    <version.h2>2.5.252</version.h2>
     <version.hadoop>3.5.0</version.hadoop>
-    <version.hadoop-thirdparty>1.5.0</version.hadoop-thirdparty>
+    <version.hadoop-thirdparty>1.6.0</version.hadoop-thirdparty>
     <version.hamcrest>3.0</version.hamcrest>
-    <version.httpclient>5.6.4</version.httpclient>
+    <version.httpclient>5.7</version.httpclient>
+    <version.httpcore>5.5.1</version.httpcore>
     <version.iceberg>1.12.0</version.iceberg>
-    <version.itu>1.14.0</version.itu>
-    <version.jackson>2.21.10</version.jackson>
+    <version.itu>1.17.0</version.itu>
+    <!-- Avro, Iceberg, Kafka and Quarkus need Jackson 2. With Jackson 3 beside it, each function would load both. -->
+    <version.jackson>2.23.1</version.jackson>
     <version.jazzer>0.30.0</version.jazzer>
     <version.jmh>1.37</version.jmh>
-    <version.joda-time>2.12.7</version.joda-time>
-    <version.jose4j>0.9.6</version.jose4j>
-    <version.json-schema-validator>1.5.9</version.json-schema-validator>
-    <version.jspecify>1.0.0</version.jspecify>
-    <version.junit>6.0.3</version.junit>
+    <version.joda-time>2.15.2</version.joda-time>
+    <version.jose4j>0.9.7</version.jose4j>
+    <!-- Version 3 needs Jackson 3. -->
+    <version.json-schema-validator>2.0.8</version.json-schema-validator>
+    <version.jspecify>1.0.1</version.jspecify>
+    <version.junit>6.1.3</version.junit>
     <version.kafka>4.3.2</version.kafka>
     <!-- Kafka's published tests, and its connector for files. They run with the libraries of version.kafka. -->
     <version.kafka-tests>4.3.1</version.kafka-tests>
-    <version.lambda-serialization>1.2.0</version.lambda-serialization>
-    <version.log4j>2.25.4</version.log4j>
-    <version.lz4>1.11.4</version.lz4>
+    <version.lambda-serialization>1.4.1</version.lambda-serialization>
+    <version.log4j>2.26.1</version.log4j>
+    <version.lz4>1.17.1</version.lz4>
     <version.metrics-core>2.2.0</version.metrics-core>
-    <version.netty>4.1.142.Final</version.netty>
-    <version.nullaway>0.13.4</version.nullaway>
+    <version.netty>4.2.22.Final</version.netty>
+    <version.nullaway>0.14.4</version.nullaway>
     <version.palantir-java-format>2.103.0</version.palantir-java-format>
-    <version.parquet>1.17.1</version.parquet>
+    <version.parquet>1.18.2</version.parquet>
     <version.picocli>4.7.7</version.picocli>
     <version.pitest>1.30.2</version.pitest>
     <version.pitest-junit5>1.2.3</version.pitest-junit5>
     <version.powertools>2.9.0</version.powertools>
     <version.prometheus>1.10.0</version.prometheus>
-    <version.quarkus>3.33.2</version.quarkus>
-    <version.re2j>1.8</version.re2j>
+    <version.protobuf>4.37.1</version.protobuf>
+    <version.quarkus>3.34.2</version.quarkus>
+    <version.re2j>1.9</version.re2j>
     <version.runtime-interface-client>2.10.1</version.runtime-interface-client>
-    <version.s3proxy>4.0.0</version.s3proxy>
-    <version.slf4j>2.0.17</version.slf4j>
-    <version.snappy>1.1.10.12</version.snappy>
+    <version.s3proxy>4.4.0</version.s3proxy>
+    <version.slf4j>2.0.20</version.slf4j>
+    <version.snappy>1.1.10.13</version.snappy>
     <version.testcontainers>2.0.5</version.testcontainers>
-    <version.vertx>4.5.38</version.vertx>
-    <version.woodstox>7.1.1</version.woodstox>
-    <!-- The version that kafka-clients uses. -->
-    <version.zstd>1.5.6-10</version.zstd>
+    <version.vertx>5.2.5</version.vertx>
+    <version.woodstox>7.4.0</version.woodstox>
+    <!-- The application.properties of the functions has this version in file names. -->
+    <version.zstd>1.6.0-3</version.zstd>
     <!-- Error Prone stops at the first file with a warning. To see all warnings, use -Dwarnings=-g. -->
     <warnings>-Werror</warnings>
   </properties>
@@ -167,7 +173,41 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- These three parse what the network sends, and are newer than in the BOM of Quarkus. The first import wins. -->
+      <!-- These are newer than in the BOM of Quarkus. The first import wins. -->
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${version.caffeine}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${version.error-prone}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>${version.protobuf}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${version.commons-io}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${version.httpcore}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-bom</artifactId>
+        <version>${version.slf4j}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -457,16 +497,6 @@
         <version>${version.jmh}</version>
       </dependency>
       <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-jdk14</artifactId>
-        <version>${version.slf4j}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-simple</artifactId>
-        <version>${version.slf4j}</version>
-      </dependency>
-      <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>${version.snappy}</version>
@@ -601,12 +631,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -616,7 +646,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <id>lib</id>
@@ -635,17 +665,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -655,7 +685,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.5</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm} ${test.jit}</argLine>
             <forkCount>${test.forks}</forkCount>
@@ -673,7 +703,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.0</version>
+          <version>2.11.0</version>
           <executions>
             <execution>
               <id>third-party</id>
@@ -697,7 +727,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -746,7 +776,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
         <configuration>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile</arg>
@@ -759,7 +789,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -769,10 +799,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.9,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence>
                   <excludes>
@@ -794,7 +824,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.5</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.jvm} ${test.jit}</argLine>
           <!-- Commands that run inside a test's JVM must wait for an emulator on a busy machine. -->
@@ -827,7 +857,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <!-- Puts the number in the place of "revision". Other projects could not use the installed POMs otherwise. -->
@@ -933,7 +963,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>agent</id>

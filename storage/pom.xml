@@ -76,7 +76,7 @@
       <groupId>org.gaul</groupId>
       <artifactId>s3proxy</artifactId>
       <scope>test</scope>
-      <!-- Tests use only the store in memory, which does not need these libraries. -->
+      <!-- Tests use only the store in memory, which does not need these libraries. It gets the AWS SDK of this module. -->
       <exclusions>
         <exclusion>
           <groupId>ch.qos.logback</groupId>
@@ -116,7 +116,7 @@
         </exclusion>
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
-          <artifactId>sts</artifactId>
+          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

@@ -242,7 +242,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         if (http.isEmpty()) {
             http = Optional.of(HttpClients.custom()
                     .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
-                            .setTlsSocketStrategy(DefaultClientTlsStrategy.createSystemDefault())
+                            .setTlsSocketStrategy(DefaultClientTlsStrategy.createDefault())
                             .setMaxConnTotal(Integer.MAX_VALUE)
                             .setMaxConnPerRoute(Integer.MAX_VALUE)
                             .setDefaultConnectionConfig(ConnectionConfig.custom()

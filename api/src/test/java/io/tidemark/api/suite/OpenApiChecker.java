@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.networknt.schema.JsonNodePath;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.Error;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.path.NodePath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class OpenApiChecker {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    private final JsonSchemaFactory factory = JsonSchemaFactory.getInstance(VersionFlag.V202012);
-    private final Map<JsonNode, JsonSchema> schemas = new ConcurrentHashMap<>();
+    private final SchemaRegistry factory = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
+    private final Map<JsonNode, Schema> schemas = new ConcurrentHashMap<>();
     private final JsonNode document;
     private final Map<String, Operation> operations = new LinkedHashMap<>();
 
@@ -90,10 +90,9 @@ public final class OpenApiChecker {
     /** A request may have fixed words in any letter case. The description says so in its text, but a schema cannot. */
     private JsonNode withWordsAsDescribed(JsonNode schema, JsonNode body) {
         JsonNode copy = body.deepCopy();
-        for (ValidationMessage error :
-                schemas.computeIfAbsent(schema, this::compile).validate(body)) {
-            JsonNodePath place = error.getInstanceLocation();
-            if (error.getType().equals("enum") && place.getNameCount() > 0) {
+        for (Error error : schemas.computeIfAbsent(schema, this::compile).validate(body)) {
+            NodePath place = error.getInstanceLocation();
+            if (error.getKeyword().equals("enum") && place.getNameCount() > 0) {
                 JsonNode parent = copy;
                 for (int i = 0; i < place.getNameCount() - 1; i++) {
                     parent = place.getElement(i) instanceof Integer index
@@ -144,10 +143,8 @@ public final class OpenApiChecker {
      * message for each mistake in the value, and an empty list if the value is correct.
      */
     public List<String> errors(JsonNode schema, JsonNode value) {
-        JsonSchema compiled = schemas.computeIfAbsent(schema, this::compile);
-        return compiled.validate(value).stream()
-                .map(ValidationMessage::getMessage)
-                .toList();
+        Schema compiled = schemas.computeIfAbsent(schema, this::compile);
+        return compiled.validate(value).stream().map(Error::toString).toList();
     }
 
     public JsonNode resolve(JsonNode node) {
@@ -159,7 +156,7 @@ public final class OpenApiChecker {
         return resolved;
     }
 
-    private JsonSchema compile(JsonNode schema) {
+    private Schema compile(JsonNode schema) {
         ObjectNode standalone = MAPPER.createObjectNode();
         standalone.set("components", document.path("components"));
         standalone.putArray("allOf").add(schema);

@@ -2,7 +2,7 @@ package io.tidemark.schemas.record;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.networknt.schema.JsonSchema;
+import com.networknt.schema.Schema;
 import io.tidemark.schemas.json.JsonSchemaDocument;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -60,10 +60,10 @@ final class JsonCodec implements Codec {
     private JsonChoice.Validator compileMembers() {
         JsonChoice.Validator compiled;
         try (JsonSchemaCompiler compiler = new JsonSchemaCompiler(document)) {
-            IdentityHashMap<JsonNode, JsonSchema> schemas = compiler.compileMembers();
+            IdentityHashMap<JsonNode, Schema> schemas = compiler.compileMembers();
             onGrowth.accept(compiler.memoryBytes());
             compiled = (member, value, onEnd) -> !schemas.containsKey(member)
-                    || JsonValidation.errorsOf(schemas.get(member), value, onEnd)
+                    || JsonValidation.firstError(schemas.get(member), value, onEnd)
                             .isEmpty();
         } catch (MisfitException e) {
             compiled = (member, value, onEnd) -> {
@@ -82,7 +82,7 @@ final class JsonCodec implements Codec {
     private Consumer<JsonNode> compile() {
         Consumer<JsonNode> compiled;
         try (JsonSchemaCompiler compiler = new JsonSchemaCompiler(document)) {
-            JsonSchema schema = compiler.compile();
+            Schema schema = compiler.compile();
             if (!isCounted.getAndSet(true)) {
                 onGrowth.accept(compiler.memoryBytes());
             }

@@ -1,28 +1,25 @@
 package io.tidemark.schemas.record;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.networknt.schema.JsonMetaSchema;
-import com.networknt.schema.JsonNodePath;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaException;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.JsonValidator;
-import com.networknt.schema.Keyword;
-import com.networknt.schema.PathType;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaContext;
+import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SchemaValidatorsConfig;
-import com.networknt.schema.ValidationContext;
-import com.networknt.schema.ValidationMessage;
-import com.networknt.schema.ValidatorTypeCode;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.keyword.Keyword;
+import com.networknt.schema.keyword.KeywordType;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.path.PathType;
 import io.tidemark.concurrent.WorkMemory;
-import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.schemas.json.Draft;
 import io.tidemark.schemas.json.JsonSchemaDocument;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -44,16 +41,11 @@ final class JsonSchemaCompiler implements AutoCloseable {
     private static final Set<String> IGNORED =
             Set.of("id", "format", "contentEncoding", "contentMediaType", "readOnly", "writeOnly", "notAllowed");
 
-    /** The keywords whose schemas apply to the same value as the schema around them. */
-    private static final Set<String> IN_PLACE =
-            Set.of(REF, "allOf", "anyOf", "oneOf", "not", "if", "then", "else", "dependencies", "dependentSchemas");
-
     private static final int PART_BYTES = 400;
     private static final int MAX_BYTES = 16 << 20;
-    private static final int MAX_COPIED_DEPTH = 2 * SchemaLimits.MAX_DEPTH;
 
     private final JsonSchemaDocument document;
-    private final Map<Draft, ValidationContext> contexts = new EnumMap<>(Draft.class);
+    private final Map<Draft, SchemaContext> contexts = new EnumMap<>(Draft.class);
     private final WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
     private final Map<String, JsonPattern> patterns = new HashMap<>();
     private final IdentityHashMap<JsonNode, Target> targets = new IdentityHashMap<>();
@@ -65,56 +57,65 @@ final class JsonSchemaCompiler implements AutoCloseable {
 
     /** The target of a {@code $ref}. It is compiled later than the {@code $ref}, because it can contain it. */
     private static final class Target {
-        private Optional<JsonSchema> schema = Optional.empty();
+        private Optional<Schema> schema = Optional.empty();
     }
 
     JsonSchemaCompiler(JsonSchemaDocument document) {
         this.document = document;
     }
 
-    private ValidationContext newContext(Draft draft) {
-        JsonMetaSchema dialect = dialect(
-                switch (draft) {
-                    case V4 -> JsonMetaSchema.getV4();
-                    case V7 -> JsonMetaSchema.getV7();
-                    case V2019 -> JsonMetaSchema.getV201909();
-                    case V2020 -> JsonMetaSchema.getV202012();
-                });
-        JsonSchemaFactory factory = JsonSchemaFactory.builder()
-                .metaSchema(dialect)
-                .defaultMetaSchemaIri(dialect.getIri())
-                .metaSchemaFactory((address, any, config) -> dialect)
-                .schemaLoaders(loaders -> loaders.add(address -> {
-                    throw new IllegalStateException("no keyword may load " + address);
-                }))
-                .build();
-        SchemaValidatorsConfig config = SchemaValidatorsConfig.builder()
-                .preloadJsonSchema(false)
-                .pathType(PathType.JSON_PATH)
-                .regularExpressionFactory(text -> pattern(text)::isFoundIn)
-                .build();
-        return new ValidationContext(dialect, factory, config);
+    private SchemaContext context(Draft draft) {
+        return contexts.computeIfAbsent(draft, this::newContext);
     }
 
-    private JsonMetaSchema dialect(JsonMetaSchema draft) {
-        JsonMetaSchema.Builder dialect = JsonMetaSchema.builder("urn:tidemark")
-                .specification(draft.getSpecification())
+    private SchemaContext newContext(Draft draft) {
+        Dialect dialect = dialect(
+                switch (draft) {
+                    case V4 -> Dialects.getDraft4();
+                    case V7 -> Dialects.getDraft7();
+                    case V2019 -> Dialects.getDraft201909();
+                    case V2020 -> Dialects.getDraft202012();
+                });
+        SchemaRegistry registry = SchemaRegistry.builder()
+                .defaultDialectId(dialect.getId())
+                .dialectRegistry((_, _) -> dialect)
+                .schemaLoader(loader -> loader.allow(_ -> false))
+                .schemaRegistryConfig(SchemaRegistryConfig.builder()
+                        .preloadSchema(false)
+                        .pathType(PathType.JSON_PATH)
+                        .regularExpressionFactory(text -> pattern(text)::isFoundIn)
+                        .build())
+                .build();
+        return new SchemaContext(dialect, registry) {
+            /** The registry takes true and false as schemas in each draft, but the library not in draft 4. */
+            @Override
+            public Schema newSchema(SchemaLocation location, JsonNode node, @Nullable Schema parent) {
+                return draft == Draft.V4 && node.isBoolean()
+                        ? context(Draft.V7).newSchema(location, node, parent)
+                        : super.newSchema(location, node, parent);
+            }
+        };
+    }
+
+    private Dialect dialect(Dialect draft) {
+        Dialect.Builder dialect = Dialect.builder("urn:tidemark")
+                .specificationVersion(draft.getSpecificationVersion())
                 .idKeyword("urn:tidemark:no-id")
-                .unknownKeywordFactory((name, any) -> null);
-        Stream.concat(draft.getKeywords().values().stream(), Stream.of(ValidatorTypeCode.TRUE, ValidatorTypeCode.FALSE))
-                .filter(keyword -> keyword instanceof ValidatorTypeCode && !IGNORED.contains(keyword.getValue()))
+                .unknownKeywordFactory((_, _) -> null);
+        Stream.concat(draft.getKeywords().values().stream(), Stream.of(KeywordType.TRUE, KeywordType.FALSE))
+                .filter(keyword -> keyword instanceof KeywordType && !IGNORED.contains(keyword.getValue()))
                 .forEach(keyword -> dialect.keyword(new Counted(keyword)));
         return dialect.build();
     }
 
     /** @throws MisfitException with the reason why the schema cannot validate */
-    JsonSchema compile() {
-        Target root = sharedTarget(document.root());
+    Schema compile() {
+        Target root = target(document.root());
         try {
             while (!uncompiled.isEmpty()) {
                 uncompiled.remove().run();
             }
-        } catch (JsonSchemaException e) {
+        } catch (SchemaException e) {
             throw e.getCause() instanceof MisfitException reason
                     ? reason
                     : new MisfitException("a keyword has a value that its draft does not allow: " + e.getMessage());
@@ -123,10 +124,10 @@ final class JsonSchemaCompiler implements AutoCloseable {
     }
 
     /** Works like {@link #compile}, but returns validators for parts of the schema, among them the members of unions. */
-    IdentityHashMap<JsonNode, JsonSchema> compileMembers() {
+    IdentityHashMap<JsonNode, Schema> compileMembers() {
         wantsMembers = true;
         compile();
-        IdentityHashMap<JsonNode, JsonSchema> members = new IdentityHashMap<>();
+        IdentityHashMap<JsonNode, Schema> members = new IdentityHashMap<>();
         targets.forEach((node, target) -> members.put(node, target.schema.orElseThrow()));
         return members;
     }
@@ -152,67 +153,15 @@ final class JsonSchemaCompiler implements AutoCloseable {
         });
     }
 
-    /**
-     * The library finds what {@code unevaluatedProperties} has left by the path through the schema. So a target that
-     * such a keyword looks into is compiled once more, below its {@code $ref}.
-     */
-    private Target target(JsonSchema withRef, JsonNodePath path) {
-        JsonNode node = document.target(withRef.getSchemaNode());
-        if (!isSeenByUnevaluated(withRef)) {
-            return sharedTarget(node);
-        }
-        if (path.getNameCount() > MAX_COPIED_DEPTH) {
-            throw new MisfitException("its $ref leads in a circle");
-        }
-        return compileLater(node, path, withRef);
+    private Target target(JsonNode node) {
+        return targets.computeIfAbsent(node, this::compileLater);
     }
 
-    private static boolean isSeenByUnevaluated(JsonSchema schema) {
-        JsonSchema parent = schema.getParentSchema();
-        if (schema.getSchemaNode().has("unevaluatedProperties")
-                || schema.getSchemaNode().has("unevaluatedItems")) {
-            return true;
-        }
-        return parent != null
-                && IN_PLACE.contains(schema.getEvaluationPath()
-                        .getName(parent.getEvaluationPath().getNameCount()))
-                && isSeenByUnevaluated(parent);
-    }
-
-    private Target sharedTarget(JsonNode node) {
-        JsonNodePath path = new JsonNodePath(PathType.JSON_PATH).append(targets.size());
-        return targets.computeIfAbsent(node, any -> compileLater(node, path, null));
-    }
-
-    private Target compileLater(JsonNode node, JsonNodePath path, @Nullable JsonSchema parent) {
+    private Target compileLater(JsonNode node) {
         Target target = new Target();
-        ValidationContext context = contexts.computeIfAbsent(document.draftOf(node), this::newContext);
-        uncompiled.add(
-                () -> target.schema = Optional.of(context.newSchema(SchemaLocation.DOCUMENT, path, node, parent)));
+        uncompiled.add(() -> target.schema =
+                Optional.of(context(document.draftOf(node)).newSchema(SchemaLocation.DOCUMENT, node, null)));
         return target;
-    }
-
-    /** Adds the check of further properties such as "#text". The library skips each name that begins with '#'. */
-    private CountedKeyword.Check withHashNames(CountedKeyword.Check ofOtherNames, JsonNode schema, Target further) {
-        List<JsonPattern> declared = schema.path("patternProperties")
-                .propertyStream()
-                .map(entry -> pattern(entry.getKey()))
-                .toList();
-        return (run, node, root, place) -> {
-            for (Map.Entry<String, JsonNode> field : node.properties()) {
-                String name = field.getKey();
-                if (name.startsWith("#")
-                        && !schema.path("properties").has(name)
-                        && declared.stream().noneMatch(pattern -> pattern.isFoundIn(name))) {
-                    Set<ValidationMessage> errors =
-                            further.schema.orElseThrow().validate(run, field.getValue(), root, place.append(name));
-                    if (!errors.isEmpty()) {
-                        return errors;
-                    }
-                }
-            }
-            return ofOtherNames.run(run, node, root, place);
-        };
     }
 
     /** Returns the steps of all patterns that a keyword tries. */
@@ -245,8 +194,7 @@ final class JsonSchemaCompiler implements AutoCloseable {
         }
 
         @Override
-        public JsonValidator newValidator(
-                SchemaLocation location, JsonNodePath path, JsonNode value, JsonSchema parent, ValidationContext same)
+        public KeywordValidator newValidator(SchemaLocation location, JsonNode value, Schema parent, SchemaContext same)
                 throws Exception {
             try {
                 if (UNSUPPORTED.contains(getValue())) {
@@ -254,38 +202,34 @@ final class JsonSchemaCompiler implements AutoCloseable {
                 }
                 KeywordCost cost = KeywordCost.of(getValue(), value, patternSteps(getValue(), parent.getSchemaNode()));
                 take(PART_BYTES * (1 + cost.schemaSize() / 2));
-                return new CountedKeyword(
-                        location, path, this, value, cost, check(location, path, value, parent, same));
+                return new CountedKeyword(location, this, value, cost, check(location, value, parent, same));
             } catch (MisfitException e) {
                 // The library logs each other exception.
-                throw new JsonSchemaException(e);
+                throw new SchemaException(e);
             } catch (IllegalArgumentException e) {
-                throw new JsonSchemaException(new MisfitException(
+                throw new SchemaException(new MisfitException(
                         "its " + getValue() + " has a value that its draft does not allow: " + e.getMessage()));
             }
         }
 
-        private CountedKeyword.Check check(
-                SchemaLocation location, JsonNodePath path, JsonNode value, JsonSchema parent, ValidationContext same)
+        private CountedKeyword.Check check(SchemaLocation location, JsonNode value, Schema parent, SchemaContext same)
                 throws Exception {
             if (getValue().equals(REF)) {
-                Target target = target(parent, path);
+                Target target = target(document.target(parent.getSchemaNode()));
                 return (run, node, root, place) -> target.schema.orElseThrow().validate(run, node, root, place);
             }
             if (wantsMembers && (getValue().equals("oneOf") || getValue().equals("anyOf"))) {
-                value.forEach(JsonSchemaCompiler.this::sharedTarget);
+                value.forEach(JsonSchemaCompiler.this::target);
             }
-            CountedKeyword.Check check = original.newValidator(location, path, value, parent, same)::validate;
-            if (getValue().equals("additionalProperties")) {
-                return withHashNames(
-                        check,
-                        parent.getSchemaNode(),
-                        targets.computeIfAbsent(value, any -> compileLater(value, path, null)));
-            }
+            CountedKeyword.Check check = original.newValidator(location, value, parent, same)::validate;
             // The library would compare the values of an object too.
-            return getValue().equals("uniqueItems")
-                    ? (run, node, root, place) -> node.isArray() ? check.run(run, node, root, place) : Set.of()
-                    : check;
+            return !getValue().equals("uniqueItems")
+                    ? check
+                    : (run, node, root, place) -> {
+                        if (node.isArray()) {
+                            check.run(run, node, root, place);
+                        }
+                    };
         }
     }
 }

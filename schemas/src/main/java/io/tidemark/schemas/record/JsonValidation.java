@@ -1,16 +1,16 @@
 package io.tidemark.schemas.record;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.FailFastAssertionException;
-import com.networknt.schema.JsonNodePath;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.PathType;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.Schema;
+import com.networknt.schema.path.NodePath;
 import io.tidemark.concurrent.WorkMemory;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** One run of a JSON Schema on one value. It ends when its steps are used up. Used by one thread. */
@@ -23,21 +23,23 @@ final class JsonValidation extends ExecutionContext {
     /** The most that the library keeps for a step, such as an error and its path. */
     private static final int STEP_BYTES = 200;
 
+    private static final ExecutionConfig CONFIG =
+            ExecutionConfig.builder().failFast(true).locale(Locale.ENGLISH).build();
+
     private final WorkMemory.Share memory;
     private long steps;
     private int depth;
 
     private JsonValidation(WorkMemory.Share memory) {
+        super(CONFIG);
         this.memory = memory;
-        getExecutionConfig().setFailFast(true);
-        getExecutionConfig().setLocale(Locale.ENGLISH);
     }
 
     /** @throws MisfitException with the first error, if the value is invalid */
-    static void run(JsonSchema schema, JsonNode value) {
-        Set<ValidationMessage> errors = errorsOf(schema, value, steps -> {});
-        if (!errors.isEmpty()) {
-            throw misfit(errors.iterator().next());
+    static void run(Schema schema, JsonNode value) {
+        Optional<Error> error = firstError(schema, value, steps -> {});
+        if (error.isPresent()) {
+            throw misfit(error.get());
         }
     }
 
@@ -45,25 +47,23 @@ final class JsonValidation extends ExecutionContext {
      * @param onEnd is told the number of steps
      * @throws MisfitException if the validation is too costly
      */
-    static Set<ValidationMessage> errorsOf(JsonSchema schema, JsonNode value, LongConsumer onEnd) {
+    static Optional<Error> firstError(Schema schema, JsonNode value, LongConsumer onEnd) {
         try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
             JsonValidation run = new JsonValidation(memory);
             try {
-                return schema.validate(run, value, value, new JsonNodePath(PathType.JSON_PATH));
+                schema.validate(run, value);
+                return run.getErrors().stream().findFirst();
             } catch (FailFastAssertionException e) {
-                return e.getValidationMessages();
+                return Optional.of(e.getError());
             } finally {
                 onEnd.accept(run.steps);
             }
         }
     }
 
-    private static MisfitException misfit(ValidationMessage error) {
-        JsonNodePath place = error.getInstanceLocation();
-        String message = error.getMessage();
-        String prefix = place + ": ";
-        MisfitException misfit =
-                new MisfitException(message.substring(message.startsWith(prefix) ? prefix.length() : 0));
+    private static MisfitException misfit(Error error) {
+        NodePath place = error.getInstanceLocation();
+        MisfitException misfit = new MisfitException(error.getMessage());
         for (int i = place.getNameCount() - 1; i >= 0; i--) {
             misfit = place.getElement(i) instanceof Number index
                     ? misfit.inElement(index.longValue())
@@ -88,7 +88,7 @@ final class JsonValidation extends ExecutionContext {
         depth--;
     }
 
-    long notesAt(JsonNodePath place) {
+    long notesAt(NodePath place) {
         return getAnnotations().asMap().getOrDefault(place, List.of()).size();
     }
 }

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.tidemark.Exhaustive;
 import io.tidemark.registry.subject.RegistrySettings.Policy;
 import io.tidemark.schemas.format.JsonText;
@@ -199,8 +199,8 @@ final class JsonCompatibilityTest {
     @ValueSource(booleans = {false, true})
     @Exhaustive
     void validatorFindsNoValueThatACompatibleReaderRefuses(boolean isClosed) throws InterruptedException {
-        JsonSchemaFactory validators =
-                JsonSchemaFactory.getInstance(isClosed ? SpecVersion.VersionFlag.V201909 : SpecVersion.VersionFlag.V7);
+        SchemaRegistry validators = SchemaRegistry.withDefaultDialect(
+                isClosed ? SpecificationVersion.DRAFT_2019_09 : SpecificationVersion.DRAFT_7);
         Map<Boolean, Integer> verdicts = new HashMap<>();
         SeededTestRunner.forEach(400, 100_000, seed -> {
             Random random = new Random(new SplittableRandom(seed).nextLong());
@@ -216,8 +216,8 @@ final class JsonCompatibilityTest {
 
             assertConflict(parse(writer.text()), writer, Policy.STRICT, "ok");
             if (isCompatible) {
-                JsonSchema written = validators.getSchema(writer.root());
-                JsonSchema read = validators.getSchema(reader.root());
+                Schema written = validators.getSchema(writer.root());
+                Schema read = validators.getSchema(reader.root());
                 assertThat(VALUES)
                         .as("%s reads %s", reader.text(), writer.text())
                         .allMatch(value -> !written.validate(value).isEmpty()

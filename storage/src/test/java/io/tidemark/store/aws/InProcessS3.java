@@ -2,8 +2,8 @@ package io.tidemark.store.aws;
 
 import java.net.URI;
 import java.util.UUID;
-import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
+import org.gaul.s3proxy.auth.AuthenticationType;
 import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
 
 /**

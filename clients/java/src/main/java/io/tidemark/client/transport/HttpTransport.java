@@ -148,7 +148,7 @@ public final class HttpTransport implements AutoCloseable {
     /** Java's own authorities are loaded only for a connection with TLS. */
     private static TlsSocketStrategy tls(Optional<SSLContext> trust) {
         return (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
-                        trust.orElseGet(SSLContexts::createSystemDefault), HostnameVerificationPolicy.BUILTIN, null)
+                        trust.orElseGet(SSLContexts::createDefault), HostnameVerificationPolicy.BUILTIN, null)
                 .upgrade(socket, host, port, attachment, context);
     }
 
