@@ -5,7 +5,6 @@
 #
 # usage: benchmarks/compressed-search.sh [PAIRS [RELEASE]]     default: 3, and the folder that ".ci/build-release 0.10.0" prints
 #
-#   FUNCTION_JAVA_HOME  the Java of the functions. The default is JAVA_HOME; Lambda's is Java 21.
 #   FUNCTION_OPTIONS    more options for their JVM, such as a profiler
 #   NO_BUILD            set it if functions/target has the package and test-classpath
 set -euo pipefail
@@ -18,8 +17,7 @@ release=${2:+$(realpath -e "$2")}
 cd "$(dirname "$0")/.."
 # shellcheck source=/dev/null
 . benchmarks/pairs.sh
-home=${FUNCTION_JAVA_HOME:-${JAVA_HOME:-}}
-java=${home:+$home/bin/}java
+java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 release=${release:-$(.ci/build-release 0.10.0)}
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT

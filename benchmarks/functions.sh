@@ -4,7 +4,6 @@
 #
 # usage: benchmarks/functions.sh [ROUNDS [ZIP…]]     default: 3. Each ZIP is another package, which runs in turns with ours.
 #
-#   FUNCTION_JAVA_HOME  the Java of the functions. The default is JAVA_HOME; Lambda's is Java 21.
 #   FUNCTION_OPTIONS    more options for their JVM, such as a profiler
 #   PARTS               a pattern for some of: write, lookup, key, wake, deliver, read, search, codecs, maintenance
 set -euo pipefail
@@ -18,10 +17,7 @@ for other in "${@:2}"; do
     packages+=("$(realpath -e "$other")")
 done
 cd "$(dirname "$0")/.."
-home=${FUNCTION_JAVA_HOME:-${JAVA_HOME:-}}
-java=${home:+$home/bin/}java
-version=$("$java" --version | sed -n 1p)
-[[ $version == *" 21"[.\ ]* ]] || echo "This is $version, but Lambda has Java 21. Set FUNCTION_JAVA_HOME." >&2
+java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
 ./mvnw -q -B -DskipTests verify dependency:build-classpath -Dmdep.outputFile=target/test-classpath -pl functions -am >&2
 export AWS_EC2_METADATA_DISABLED=true

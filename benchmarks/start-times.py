@@ -7,8 +7,7 @@ Each round starts every variant once, one after another, so that what else the m
 are medians, and good as ratios within one run. CPU time depends less on the machine's load than time does.
 
 The package is functions/target/function.zip with the client beside it, as ./mvnw -B verify -DskipTests -pl functions -am
-leaves them. JAVA_17_HOME and JAVA_25_HOME name the JDKs; a variant whose JDK is missing is left out. Needs Linux and
-Python 3.9 or later.
+leaves them. Needs Linux and Python 3.9 or later.
 """
 
 import os
@@ -121,25 +120,16 @@ def class_path(folder):
 
 
 def variants():
-    for version, archived in ((17, "AppCDS archive"), (25, "AOT cache")):
-        home = os.environ.get(f"JAVA_{version}_HOME")
-        if not home:
-            continue
-        java = f"{home}/bin/java"
-        yield Variant(f"Java {version}", java)
-        if version == 17:
-            yield Variant(f"Java 17, {archived}", java, "-XX:ArchiveClassesAtExit", "-XX:SharedArchiveFile")
-        else:
-            yield Variant(f"Java 25, {archived}", java, "-XX:AOTCacheOutput", "-XX:AOTCache")
+    home = os.environ.get("JAVA_HOME")
+    java = f"{home}/bin/java" if home else "java"
+    return [Variant("Java", java), Variant("Java with an AOT cache", java, "-XX:AOTCacheOutput", "-XX:AOTCache")]
 
 
 def main(arguments):
     if len(arguments) > 1 or not all(argument.isdigit() and int(argument) > 0 for argument in arguments):
         sys.exit(__doc__)
     rounds = int(arguments[0]) if arguments else 15
-    all_variants = list(variants())
-    if not all_variants:
-        sys.exit("set JAVA_17_HOME and JAVA_25_HOME, or one of them")
+    all_variants = variants()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         jars = class_path(folder)

@@ -24,17 +24,3 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/tools
       - run: .ci/run --full ${{ matrix.stage }}
-
-  # The functions run on Java 21 by default. These stages also start their packages.
-  java-21:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0
-          persist-credentials: false
-      - uses: ./.github/actions/tools
-        with:
-          java: "21"
-      - run: .ci/run unit exhaustive system

@@ -6,7 +6,7 @@ terraform {
       # From about 6.57 on, the provider waits for the field apiStatus of a REST API, which LocalStack 4.14.0 never sends.
       # 6.46 is the newest tested one.
       source  = "hashicorp/aws"
-      version = ">= 5.80, < 6.47, != 6.2.0, != 6.3.0"
+      version = ">= 6.20, < 6.47"
     }
   }
 }

@@ -150,7 +150,7 @@ def japicmp() -> Path:
     if not copied.exists() or copied.stat().st_mtime < (HERE / "pom.xml").stat().st_mtime:
         for old in folder.glob("*.jar"):
             old.unlink()
-        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies"
+        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies"
         maven = ["./mvnw", "-B", "-q", "-f", str(HERE / "pom.xml"), goal, f"-DoutputDirectory={folder}"]
         subprocess.run(maven, cwd=ROOT, check=True)
         copied.touch()

@@ -7,7 +7,7 @@ data "aws_region" "this" {}
 locals {
   account   = data.aws_caller_identity.this.account_id
   partition = data.aws_partition.this.partition
-  region    = data.aws_region.this.name
+  region    = data.aws_region.this.region
 
   # Names and ARNs are computed here and not read from resources. So a plan contains the complete policies, and the policy
   # check can read them before anything is created.

@@ -58,7 +58,7 @@ resource "aws_service_discovery_service" "server" {
     }
   }
 
-  # ECS reports the result of each task's health check. Version 6 of the provider calls the threshold deprecated, but
+  # ECS reports the result of each task's health check. The provider calls the threshold deprecated, but
   # drops the whole block without it.
   health_check_custom_config {
     failure_threshold = 1

@@ -130,13 +130,13 @@ variable "s3_object_version" {
 }
 
 variable "runtime" {
-  description = "Java runtime of the functions: java17, java17.al2023, java21 or java25. Lambda ends its support of java17 in June 2027. java25 needs version 6.20 or later of the AWS provider, and java17.al2023 one that is newer than 6.46."
+  description = "Java runtime of the functions. The package needs java25."
   type        = string
-  default     = "java21"
+  default     = "java25"
 
   validation {
-    condition     = contains(["java17", "java17.al2023", "java21", "java25"], var.runtime)
-    error_message = "runtime must be java17, java17.al2023, java21 or java25."
+    condition     = contains(["java25"], var.runtime)
+    error_message = "runtime must be java25, because the package is built for Java 25. Leave it out."
   }
 }
 
@@ -665,7 +665,7 @@ variable "server" {
 }
 
 variable "server_images" {
-  description = "Container images of the server. java needs Java 17 or later, bash, sed, tar and gzip; aws_cli needs the AWS CLI, bash and sha256sum. They may be in private repositories of ECR."
+  description = "Container images of the server. java needs Java 25 or later, bash, sed, tar and gzip; aws_cli needs the AWS CLI, bash and sha256sum. They may be in private repositories of ECR."
   type = object({
     java    = optional(string, "public.ecr.aws/docker/library/eclipse-temurin:25-jre")
     aws_cli = optional(string, "public.ecr.aws/aws-cli/aws-cli:latest")

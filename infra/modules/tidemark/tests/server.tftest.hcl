@@ -136,7 +136,7 @@ run "other_settings" {
   variables {
     name          = "abcdefghijklmnopqrstuvwx"
     architecture  = "x86_64"
-    server_images = { java = "444455556666.dkr.ecr.eu-west-1.amazonaws.com/base/java:21" }
+    server_images = { java = "444455556666.dkr.ecr.eu-west-1.amazonaws.com/base/java:25" }
     server = merge(var.server, {
       count                     = 0
       spot                      = true

@@ -398,39 +398,12 @@ run "refuses_half_a_package_and_a_key_of_another_region" {
   expect_failures = [var.package_file, var.kms_key_arns]
 }
 
-# Version 5 of the AWS provider refuses java25 itself. The missing package ends the plan before the provider is asked.
-run "accepts_java25" {
+run "refuses_a_runtime_that_cannot_load_the_package" {
   command = plan
 
   variables {
-    runtime      = "java25"
-    package_file = "./tests/missing.zip"
+    runtime = "java21"
   }
 
-  expect_failures = [var.package_file]
-}
-
-# The same holds for java17.al2023.
-run "accepts_java17_al2023" {
-  command = plan
-
-  variables {
-    runtime      = "java17.al2023"
-    package_file = "./tests/missing.zip"
-  }
-
-  expect_failures = [var.package_file]
-}
-
-run "accepts_java17" {
-  command = plan
-
-  variables {
-    runtime = "java17"
-  }
-
-  assert {
-    condition     = alltrue([for function in aws_lambda_function.this : function.runtime == "java17"])
-    error_message = "Every function must have the runtime java17."
-  }
+  expect_failures = [var.runtime]
 }

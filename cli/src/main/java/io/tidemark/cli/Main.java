@@ -47,7 +47,7 @@ import picocli.CommandLine.TypeConversionException;
         footer = {
             "\"tidemark COMMAND --help\" lists the options of a command.",
             "",
-            "It needs Java 17 or later: the one in JAVA_HOME, or else the first on the PATH. In a clone of the"
+            "It needs Java 25 or later: the one in JAVA_HOME, or else the first on the PATH. In a clone of the"
                     + " repository, this must be a JDK. TIDEMARK_JAVA_OPTIONS can contain options for Java, such as"
                     + " -Xmx4g for more memory."
         })
@@ -115,7 +115,7 @@ public final class Main {
 
     static CommandLine parser(List<CommandLine> commands) {
         CommandLine parser = new CommandLine(new Main());
-        // With a method reference to CommandLine, Java 17 would leave that class out of the class data archive.
+        // With a method reference to CommandLine, Java would leave that class out of the class data archive.
         for (CommandLine command : commands) {
             parser.addSubcommand(command);
         }

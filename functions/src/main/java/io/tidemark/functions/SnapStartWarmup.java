@@ -135,7 +135,7 @@ public final class SnapStartWarmup {
     /**
      * Runs the code of one handler, and that of the AWS clients that it uses. The log is in memory.
      *
-     * @param inEachRound all other code to compile. Java 21 drops compiled code that has not run for a few full collections,
+     * @param inEachRound all other code to compile. Java drops compiled code that has not run for a few full collections,
      *     so a loop of its own would be in vain.
      */
     void handler(String name, Runnable inEachRound) {
@@ -183,7 +183,7 @@ public final class SnapStartWarmup {
                 round++) {
             runRound.accept(round);
         }
-        // Java 21 checks each compiled method at its first call after a full collection. This round pays for that.
+        // Java checks each compiled method at its first call after a full collection. This round pays for that.
         runRound.accept(0);
     }
 

@@ -60,7 +60,7 @@ class EmbeddedTidemarkIT {
     @Nightly
     void hundredStartsLeakNoThreadsClassesOrMemory() throws Exception {
         Set<Thread> threads = Thread.getAllStackTraces().keySet();
-        // Java 17 generates a class for a method at its 16th call by reflection.
+        // Java generates classes for reflection during the first calls.
         for (int i = 0; i < 20; i++) {
             startUseAndClose();
         }

@@ -109,7 +109,7 @@ public final class Findings implements AutoCloseable {
         for (int i = 0; i < ids.length; i++) {
             byId.put(ids[i], counts[i]);
         }
-        byId.remove(Thread.currentThread().getId());
+        byId.remove(Thread.currentThread().threadId());
         return byId;
     }
 

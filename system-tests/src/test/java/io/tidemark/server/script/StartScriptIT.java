@@ -46,7 +46,7 @@ class StartScriptIT {
     /** What a Java does that has a compiler, and that is asked to run the server. */
     private static final String JDK = """
             case "$*" in
-                --list-modules) echo jdk.compiler@17 ;;
+                --list-modules) echo jdk.compiler@25 ;;
                 *"-Dtidemark.buildSeconds=0 "*) echo served ;;
                 *-Dtidemark.buildSeconds=[1-9]*) echo served, with the time of the build ;;
             esac\
@@ -123,7 +123,7 @@ class StartScriptIT {
     void startScriptWorksThroughSymbolicLinksAndFromAnyDirectory() throws Exception {
         Path link = Files.createSymbolicLink(directory.resolve("link"), builtScript);
         Path second = Files.createSymbolicLink(directory.resolve("second link"), Path.of("link"));
-        Path java = java("17.0.1", "echo \"in $(pwd -P)\"; for word; do echo \"[$word]\"; done");
+        Path java = java("25.0.1", "echo \"in $(pwd -P)\"; for word; do echo \"[$word]\"; done");
 
         ScriptResult ended = run(List.of(second.toString(), "local", "--data", "my data"), java.toString());
 
@@ -155,15 +155,15 @@ class StartScriptIT {
 
     @Test
     void startScriptReportsOldOrMissingJava() throws Exception {
-        Path old = java("16.0.2", "exit 9");
+        Path old = java("24.0.2", "exit 9");
         Path ancient = java("1.8.0_402", "exit 9");
 
         assertThat(run(List.of(builtScript.toString(), "local"), old.toString()))
                 .isEqualTo(
-                        new ScriptResult(1, "tidemark: " + old + "/bin/java is Java 16: Java 17 or later is needed\n"));
+                        new ScriptResult(1, "tidemark: " + old + "/bin/java is Java 24: Java 25 or later is needed\n"));
         assertThat(run(List.of(builtScript.toString(), "local"), ancient.toString()))
                 .isEqualTo(new ScriptResult(
-                        1, "tidemark: " + ancient + "/bin/java is Java 1: Java 17 or later is needed\n"));
+                        1, "tidemark: " + ancient + "/bin/java is Java 1: Java 25 or later is needed\n"));
         assertThat(run(List.of(builtScript.toString(), "local"), directory + "/none"))
                 .isEqualTo(new ScriptResult(
                         1, "tidemark: JAVA_HOME is " + directory + "/none, but there is no bin/java in it\n"));
@@ -173,7 +173,7 @@ class StartScriptIT {
     void nextStartRecompilesIfSourceChangedDuringTheBuild() throws Exception {
         Path script = fakeClone(directory);
         List<String> command = List.of(script.toString(), "local");
-        String java = java("17.0.1", JDK).toString();
+        String java = java("25.0.1", JDK).toString();
 
         fakeMaven(script, "sleep 1; touch storage/src/main/java/Source.java; sleep 1");
         assertThat(run(command, java).out()).contains(BUILDING).endsWith("served, with the time of the build\n");
@@ -185,7 +185,7 @@ class StartScriptIT {
     @Test
     void secondCommandWaitsForTheBuildOfTheFirstAndUsesIt() throws Exception {
         Path script = fakeClone(directory);
-        Path java = java("17.0.1", JDK);
+        Path java = java("25.0.1", JDK);
         fakeMaven(script, "until [ -f finish ]; do sleep 0.1; done");
         try {
             Path first = startInBackground(script, java, BUILDING);
@@ -205,7 +205,7 @@ class StartScriptIT {
     void buildThatWasKilledDoesNotBlockTheNext() throws Exception {
         Path script = fakeClone(directory);
         List<String> command = List.of(script.toString(), "local");
-        String java = java("17.0.1", JDK).toString();
+        String java = java("25.0.1", JDK).toString();
 
         fakeMaven(script, "kill -9 $PPID; exit");
         assertThat(run(command, java).status()).isEqualTo(1);
@@ -276,7 +276,7 @@ class StartScriptIT {
     void javaThatCannotWriteAnArchiveIsAskedOnlyOnce() throws Exception {
         List<String> command = List.of(fakeClone(directory).toString(), "topics");
         String java = java(
-                        "17.0.1", LIST_CLASSES + "case \"$*\" in *Archive*) echo asked >>asked; exit 1; esac; " + JDK)
+                        "25.0.1", LIST_CLASSES + "case \"$*\" in *Archive*) echo asked >>asked; exit 1; esac; " + JDK)
                 .toString();
 
         assertThat(run(command, java).out()).contains("served");
@@ -291,7 +291,7 @@ class StartScriptIT {
         Path jar = Files.createFile(lib.resolve("server.jar"));
         List<String> command = List.of(script.toString(), "topics");
         String java = java(
-                        "17.0.1",
+                        "25.0.1",
                         LIST_CLASSES + "case \"$*\" in *-Xshare:dump*) for word; do case $word in *SharedArchiveFile*)"
                                 + " echo written | tee -a asked >\"${word#*=}\"; esac; done; esac")
                 .toString();
@@ -355,10 +355,10 @@ class StartScriptIT {
 
         ScriptResult ended = run(
                 List.of(script.toString(), "local"),
-                java("17.0.1", "echo java.base@17").toString());
+                java("25.0.1", "echo java.base@25").toString());
 
         assertThat(ended.status()).isEqualTo(1);
-        assertThat(ended.out()).endsWith("is a JRE without a compiler: install a JDK 17 or later\n");
+        assertThat(ended.out()).endsWith("is a JRE without a compiler: install a JDK 25 or later\n");
     }
 
     @Test
@@ -367,7 +367,7 @@ class StartScriptIT {
         executable(script.resolveSibling("mvnw"), "echo 'no route to host'; exit 1");
 
         ScriptResult ended =
-                run(List.of(script.toString(), "local"), java("17.0.1", JDK).toString());
+                run(List.of(script.toString(), "local"), java("25.0.1", JDK).toString());
 
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.out()).contains("no route to host\ntidemark: the build has failed");
