@@ -30,8 +30,8 @@
 
   <properties>
     <argLine/>
-    <!-- JavaLangClash is off, because nested records have their outer name in front, as in Value.Number. MissingSummary is off, because the parameters of a record can be enough. -->
-    <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
+    <!-- JavaLangClash is off, because nested records have their outer name in front, as in Value.Number. MissingSummary is off, because the parameters of a record can be enough. InlineFormatString is off, because a long template is easier to read under a name. MixedMutabilityReturnType is off, because it objects to each early "return List.of()", and its cure needs Guava. -->
+    <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:InlineFormatString:OFF -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
     <!-- Tests with this tag run in ".ci/run exhaustive". -DexcludedGroups= runs them with all others. -->
     <excludedGroups>exhaustive</excludedGroups>
     <maven.compiler.release>25</maven.compiler.release>

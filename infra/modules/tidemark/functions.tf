@@ -194,8 +194,9 @@ locals {
     # Without the first option, a snapshot holds the addresses that Java has looked up, and they may be weeks old at a
     # restore. The package cannot set it: Java reads it at the first lookup, which Quarkus makes before our code runs.
     # The second prevents a full collection after the warm-up, which would slow down the first request.
+    # The third keeps the quick compiler, which Lambda chooses only without SnapStart. The warm-up is made for it.
     var.snap_start ? {
-      JAVA_TOOL_OPTIONS = trimspace("-Dsun.net.inetaddr.ttl=0 -XX:+DisableExplicitGC ${lookup(var.environment, "JAVA_TOOL_OPTIONS", "")}")
+      JAVA_TOOL_OPTIONS = trimspace("-Dsun.net.inetaddr.ttl=0 -XX:+DisableExplicitGC -XX:TieredStopAtLevel=1 ${lookup(var.environment, "JAVA_TOOL_OPTIONS", "")}")
     } : {},
     { for namespace in compact([var.metrics_namespace]) : "TIDEMARK_METRICS_NAMESPACE" => namespace },
     local.metric_lines == "all" ? {} : { TIDEMARK_METRIC_LINES = local.metric_lines },

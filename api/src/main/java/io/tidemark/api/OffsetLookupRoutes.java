@@ -87,7 +87,7 @@ final class OffsetLookupRoutes {
         ListOffsetsJson body = ListOffsetsJson.read(request.text(), topicOfPath, request.permissions());
         List<ResultOrError<OffsetLookupResult>> answers = service.tidemark().listSeveralOffsets(body.toRequest());
         if (topicOfPath.isPresent() && answers.stream().allMatch(ResultOrError.Failure.class::isInstance)) {
-            var unused = service.topic(request); // An unknown topic gets status 404, as on each route below a topic.
+            var _ = service.topic(request); // An unknown topic gets status 404, as on each route below a topic.
         }
         request.invocation().addErrors(answers);
         return ApiReply.json(200, body.toJson(answers));

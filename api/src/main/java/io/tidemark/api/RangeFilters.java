@@ -59,7 +59,7 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
 
     @Override
     public Verdict take(int partition, StoredRecord record, Verdict verdict) {
-        return all.get(all.size() - 1).take(partition, record, verdict);
+        return all.getLast().take(partition, record, verdict);
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class CopyReport {
         List<StoredObject> objects = Stream.iterate(
                         list(isMerged, ""),
                         page -> !page.isEmpty(),
-                        page -> list(isMerged, page.get(page.size() - 1).key()))
+                        page -> list(isMerged, page.getLast().key()))
                 .flatMap(List::stream)
                 .toList();
         double megabytes = batches / 1e6 * BATCH_BYTES;

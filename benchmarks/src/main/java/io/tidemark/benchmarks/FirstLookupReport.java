@@ -97,7 +97,7 @@ public final class FirstLookupReport {
                 byte[] value = hexDigits(random);
                 for (TopicPartition partition : partitions) {
                     // The lookups notice a lost record, because it shifts the later offsets.
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>(TOPIC, partition.partition(), timeOf(offset), null, value));
                 }
             }
@@ -176,7 +176,7 @@ public final class FirstLookupReport {
         }
 
         private void lookUp(long timeMs) {
-            long offset = (timeMs - FIRST_MS + MS_BETWEEN_RECORDS - 1) / MS_BETWEEN_RECORDS;
+            long offset = Math.ceilDiv(timeMs - FIRST_MS, MS_BETWEEN_RECORDS);
             Map<TopicPartition, OffsetAndTimestamp> answers = consumer.offsetsForTimes(forAllPartitions(timeMs));
             for (TopicPartition partition : partitions) {
                 OffsetAndTimestamp found = answers.get(partition);

@@ -225,7 +225,7 @@ public final class Main {
         values.forEach((name, given) -> {
             if (given.size() > 1) {
                 throw new ParameterException(
-                        commands.get(commands.size() - 1), name + " is given more than once, but takes only one value");
+                        commands.getLast(), name + " is given more than once, but takes only one value");
             }
         });
     }

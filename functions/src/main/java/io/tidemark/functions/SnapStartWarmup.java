@@ -115,7 +115,7 @@ public final class SnapStartWarmup {
     /** Kafka's codec takes the native code only if that is loaded already, because Lambda has its own class loader. */
     private static void loadNativeLz4() {
         try {
-            var unused = LZ4Factory.nativeInstance();
+            var _ = LZ4Factory.nativeInstance();
         } catch (LinkageError | AssertionError e) {
             throw new IllegalStateException("the native lz4 does not load, so its batches are read more slowly", e);
         }

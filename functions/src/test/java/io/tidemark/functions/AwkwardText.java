@@ -32,9 +32,7 @@ final class AwkwardText {
     /** Returns small and large records that have about so many bytes together. */
     List<NewRecord> records(int sizeBytes, long timestampMs) {
         List<NewRecord> records = new ArrayList<>();
-        for (long size = 0;
-                size < sizeBytes;
-                size += records.get(records.size() - 1).payloadBytes()) {
+        for (long size = 0; size < sizeBytes; size += records.getLast().payloadBytes()) {
             int length = 1 << random.nextInt(17);
             List<RecordHeader> headers = Stream.generate(
                             () -> new RecordHeader(text(length / 8).utf8(), maybe(length / 8)))

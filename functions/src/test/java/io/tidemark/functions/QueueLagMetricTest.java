@@ -122,6 +122,6 @@ class QueueLagMetricTest {
              "requestContext":{"http":{"method":"GET"}}}""".formatted(query));
         JsonNode response = LambdaApiHost.invoke(new AdminHandler(service), event, Duration.ofSeconds(25));
         assertThat(response.path("statusCode").asInt()).isEqualTo(200);
-        return StrictJsonMapper.read(lines.get(lines.size() - 1));
+        return StrictJsonMapper.read(lines.getLast());
     }
 }

@@ -469,7 +469,7 @@ final class DerivedColumns {
 
     private static Column elementOf(Column container) {
         List<Types.NestedField> fields = container.type.asNestedType().fields();
-        return new Column(0, container.path + "[]", fields.get(fields.size() - 1));
+        return new Column(0, container.path + "[]", fields.getLast());
     }
 
     private static Route misfitOf(Column column) {

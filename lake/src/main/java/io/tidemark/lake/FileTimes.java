@@ -45,6 +45,6 @@ record FileTimes(long oldestMs, long newestMs, Optional<Long> undatedMs) {
     }
 
     private static <T> Optional<T> statistic(@Nullable Map<Integer, T> byColumn, Schema schema) {
-        return byColumn == null ? Optional.empty() : columnId(schema).map(byColumn::get);
+        return byColumn == null ? Optional.empty() : columnId(schema).map(id -> byColumn.get(id));
     }
 }

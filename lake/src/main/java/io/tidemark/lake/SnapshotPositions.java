@@ -63,7 +63,7 @@ final class SnapshotPositions {
                 .filter(snapshot -> hasPosition(snapshot)
                         || !copiedFiles(metadata, snapshot, files).isEmpty())
                 .findFirst()
-                .orElse(history.get(history.size() - 1));
+                .orElse(history.getLast());
         if (hasPosition(ours)) {
             Map<String, String> values = new HashMap<>(metadata.properties());
             values.putAll(ours.summary());

@@ -148,6 +148,6 @@ final class TimeColumns {
 
     private static NestedField elementOf(NestedField column) {
         List<NestedField> parts = column.type().asNestedType().fields();
-        return parts.get(parts.size() - 1);
+        return parts.getLast();
     }
 }

@@ -231,19 +231,20 @@ class ExactlyOnceTest {
         lake = new LakeFixture(Files.createTempDirectory(folder, scenario.name()));
         List<String> rowsBefore = List.of();
         lake.create(ORDERS, 2, "id long");
-        if (scenario == Scenario.UPKEEP) {
-            // Leaves nine small files and 24 snapshots.
-            for (int i = 0; i < 27; i++) {
-                lake.append(i % 2, "{\"id\":" + i + "}");
-                lake.run();
+        switch (scenario) {
+            case Scenario.UPKEEP -> {
+                // Leaves nine small files and 24 snapshots.
+                for (int i = 0; i < 27; i++) {
+                    lake.append(i % 2, "{\"id\":" + i + "}");
+                    lake.run();
+                }
+                rowsBefore = lake.copied();
+                lake.ageFiles();
+                lake.declare("id long, city string");
             }
-            rowsBefore = lake.copied();
-            lake.ageFiles();
-            lake.declare("id long, city string");
-        } else if (scenario == Scenario.SCHEMAS) {
-            rowsBefore = prepareSchemas();
-        } else if (scenario == Scenario.EXPIRY) {
-            rowsBefore = prepareExpiry();
+            case Scenario.SCHEMAS -> rowsBefore = prepareSchemas();
+            case Scenario.EXPIRY -> rowsBefore = prepareExpiry();
+            default -> {}
         }
         lake.append(0, "{\"id\":100}", "{\"id\":101}");
         lake.begin(1, "aborted").accept(false);

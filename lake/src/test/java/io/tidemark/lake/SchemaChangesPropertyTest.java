@@ -98,14 +98,13 @@ class SchemaChangesPropertyTest {
         Node next = schemas.record(3);
         for (int tries = 0; versions.size() < VERSIONS && tries < 1_000; tries++) {
             try {
-                if (versions.isEmpty()
-                        || !next.equals(versions.get(versions.size() - 1).root())) {
+                if (versions.isEmpty() || !next.equals(versions.getLast().root())) {
                     versions.add(new Version(next, lake.register(ORDERS + "-value", format, schemas.text(next))));
                 }
             } catch (SchemaException e) {
                 assertThat(e).hasMessageContaining("incompatible");
             }
-            next = schemas.changedRoot(versions.get(versions.size() - 1).root());
+            next = schemas.changedRoot(versions.getLast().root());
         }
         assertThat(versions).hasSize(VERSIONS);
         return versions;

@@ -10,7 +10,6 @@ import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -77,13 +76,12 @@ public record SystemEnvironment(RuntimeEnvironment storage, BackgroundFailures f
 
         @Override
         public void schedule(Duration delay, Runnable task) {
-            ScheduledFuture<?> unused = pool.schedule(guard(task), nanos(delay), TimeUnit.NANOSECONDS);
+            var _ = pool.schedule(guard(task), nanos(delay), TimeUnit.NANOSECONDS);
         }
 
         @Override
         public void repeat(Duration firstDelay, Duration pause, Runnable task) {
-            ScheduledFuture<?> unused =
-                    pool.scheduleWithFixedDelay(guard(task), nanos(firstDelay), nanos(pause), TimeUnit.NANOSECONDS);
+            var _ = pool.scheduleWithFixedDelay(guard(task), nanos(firstDelay), nanos(pause), TimeUnit.NANOSECONDS);
         }
 
         @Override

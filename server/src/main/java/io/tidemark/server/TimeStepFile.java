@@ -26,7 +26,7 @@ record TimeStepFile(Path path, TimeStepIndex steps) {
 
     /** Call it once the server runs. The file would keep the times of records that are deleted from now on. */
     void delete() {
-        var unused = path.toFile().delete();
+        var _ = path.toFile().delete();
     }
 
     void save() {

@@ -36,7 +36,7 @@ final class BatchWindow {
     /** Sleeps until it is time to look for new records, or the window ends. */
     void pause(Duration length) {
         long leftMs = left(length).toMillis();
-        environment.sleeper().sleep(Duration.ofMillis(Math.max(1, Math.min(leftMs, POLL_INTERVAL.toMillis()))));
+        environment.sleeper().sleep(Duration.ofMillis(Math.clamp(leftMs, 1, POLL_INTERVAL.toMillis())));
     }
 
     void close() {

@@ -75,7 +75,7 @@ public record KeyFile(ObjectId id, long from, long end, int entries, int checksu
     }
 
     public int chunks() {
-        return (entries + CHUNK_ENTRIES - 1) / CHUNK_ENTRIES;
+        return Math.ceilDiv(entries, CHUNK_ENTRIES);
     }
 
     /** Returns where a chunk begins. After the last one comes the directory. */

@@ -77,7 +77,7 @@ public sealed interface Places {
         }
 
         public Span last() {
-            return spans.get(spans.size() - 1);
+            return spans.getLast();
         }
 
         public String objectKey(PartitionId partition) {

@@ -139,7 +139,7 @@ public final class ProducerStateCodec {
                     newestOffset.orElseThrow(
                             () -> new IllegalArgumentException("the offset of the newest batch is missing"));
                 case 1 -> Varints.getUnsigned(buffer);
-                default -> batches.get(batches.size() - 1).baseOffset() - Varints.getUnsigned(buffer);
+                default -> batches.getLast().baseOffset() - Varints.getUnsigned(buffer);
             };
             batches.add(new Batch(count, offset));
         }

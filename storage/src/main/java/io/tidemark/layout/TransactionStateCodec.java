@@ -38,15 +38,15 @@ final class TransactionStateCodec {
     /** Writes the state of a transaction, such as Ongoing with its partitions, into the item's attributes. */
     static void encode(TransactionState state, ItemBuilder item) {
         item.set(STATE, ItemValue.of(state.text()));
-        if (state instanceof Empty empty) {
-            empty.before().ifPresent(before -> item.set(BEFORE, ItemValue.of(before.toString())));
-        } else if (state instanceof Ongoing ongoing) {
-            encodeOpen(item, ongoing.startedAt(), ongoing.partitions());
-        } else if (state instanceof Prepare prepare) {
-            item.set(BEFORE, ItemValue.of(prepare.transaction().toString()));
-            encodeOpen(item, prepare.startedAt(), prepare.partitions());
-        } else {
-            item.set(BEFORE, ItemValue.of(((Complete) state).transaction().toString()));
+        switch (state) {
+            case Empty empty -> empty.before().ifPresent(before -> item.set(BEFORE, ItemValue.of(before.toString())));
+            case Ongoing ongoing -> encodeOpen(item, ongoing.startedAt(), ongoing.partitions());
+            case Prepare prepare -> {
+                item.set(BEFORE, ItemValue.of(prepare.transaction().toString()));
+                encodeOpen(item, prepare.startedAt(), prepare.partitions());
+            }
+            default ->
+                item.set(BEFORE, ItemValue.of(((Complete) state).transaction().toString()));
         }
     }
 

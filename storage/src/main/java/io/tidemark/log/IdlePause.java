@@ -18,7 +18,7 @@ public final class IdlePause {
 
     /** Returns whole seconds if it can, so that a stored pause seldom changes. */
     public static Duration after(Duration silence, int partitions) {
-        long seconds = Math.max(MIN_SECONDS, Math.min(silence.toSeconds() / SILENCE_DIVISOR, MAX_SECONDS));
+        long seconds = Math.clamp(silence.toSeconds() / SILENCE_DIVISOR, MIN_SECONDS, MAX_SECONDS);
         return Duration.ofMillis(Math.max(1_000 * seconds, MIN_MS_PER_PARTITION * partitions));
     }
 

@@ -141,7 +141,7 @@ public final class NewRecordsWatcher {
         if (found.size() < seen.size() || !register(change, found)) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> unused = change.whenComplete((done, failure) -> forget(change, found.keySet()));
+        CompletableFuture<Boolean> _ = change.whenComplete((done, failure) -> forget(change, found.keySet()));
         return change;
     }
 

@@ -100,7 +100,7 @@ public final class PartitionOffsetsAndSizeReader {
     private static List<ActiveProducer> producers(PartitionHead head, Instant now) {
         List<ActiveProducer> producers = new ArrayList<>();
         head.producers().forEach((id, state) -> producers.add(producer(head, id, state, now)));
-        producers.sort(Comparator.comparing(each -> each.producer().producerId()));
+        producers.sort(Comparator.comparingLong(each -> each.producer().producerId()));
         return producers;
     }
 

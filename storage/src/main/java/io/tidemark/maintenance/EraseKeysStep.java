@@ -283,7 +283,7 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
         /** Returns the segments from an offset on, up to that of the last order. */
         private LogIterator<LogSegment> segments(long from, List<Order> orders) {
             return LogIterator.ofSegments(
-                    items, partition, from, orders.get(orders.size() - 1).offset() + 1);
+                    items, partition, from, orders.getLast().offset() + 1);
         }
 
         private MaintenanceStepResult done() {

@@ -252,7 +252,7 @@ final class IndexKeysStep implements MaintenanceStep {
         private boolean spend(List<BatchByteRange> read) {
             extraBytes -= newOffsets > 0 ? 0 : BatchLoader.sizeBytes(read);
             newOffsets = Math.max(0, newOffsets)
-                    - (read.get(read.size() - 1).lastOffset() + 1 - read.get(0).baseOffset());
+                    - (read.getLast().lastOffset() + 1 - read.get(0).baseOffset());
             return extraBytes > 0 && !isOver();
         }
 

@@ -196,7 +196,7 @@ final class JoinSegmentsStep implements MaintenanceStep {
                 due.add(environment.clock().instant().plus(settling.untilNext(now)));
                 return idle(next);
             }
-            long end = chosen.get(chosen.size() - 1).endOffset();
+            long end = chosen.getLast().endOffset();
             List<LogSegment> old = new ArrayList<>();
             segments(Math.max(chosen.get(0).beginOffset(), offsets.low()), end).forEachRemaining(old::add);
             return swap(

@@ -86,8 +86,8 @@ record MergePlan(MaintenanceStepInput job, List<BatchReferencePage> pages, int l
 
     /** Returns whether these pages start a merge: they fill a segment, have many references, are old, or hold up an erasure. */
     boolean isDue(Duration maxAge) {
-        boolean hasLaterPages = pages.get(pages.size() - 1).lastOffset() + 1
-                < job.head().offsets().sealed();
+        boolean hasLaterPages =
+                pages.getLast().lastOffset() + 1 < job.head().offsets().sealed();
         return hasLaterPages
                 || start(job.head()) < job.head().offsets().erased()
                 || sizeBytes() >= limitBytes

@@ -150,6 +150,6 @@ final class PacedItemStore extends ForwardingItemStore {
     }
 
     private static long writeUnits(long bytes) {
-        return (bytes + WRITE_UNIT_BYTES - 1) / WRITE_UNIT_BYTES;
+        return Math.ceilDiv(bytes, WRITE_UNIT_BYTES);
     }
 }

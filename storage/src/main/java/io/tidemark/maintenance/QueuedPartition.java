@@ -68,7 +68,7 @@ final class QueuedPartition {
         }
         // The last member counts. Otherwise a slow partition would keep its place through its neighbours.
         groups.sort(Comparator.<List<QueuedPartition>, Instant>comparing(
-                        group -> group.get(group.size() - 1).oldest.at())
+                        group -> group.getLast().oldest.at())
                 .thenComparing(group -> group.get(0).oldest, ORDER));
         return groups;
     }

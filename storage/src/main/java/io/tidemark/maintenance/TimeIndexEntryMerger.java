@@ -108,7 +108,7 @@ final class TimeIndexEntryMerger {
             return;
         }
         TimeIndexEntry lowest = lowest();
-        TimeIndexEntry highest = entries.get(entries.size() - 1);
+        TimeIndexEntry highest = entries.getLast();
         TimeIndexEntry replacement =
                 new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.fromOffset());
         if (items.put(key(highest), replacement.encode(), List.of(highest.unchangedCondition()))

@@ -89,7 +89,7 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
         while (stored.hasNextPage()) {
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
-                AbortedTransaction last = found.get(found.size() - 1);
+                AbortedTransaction last = found.getLast();
                 // Stop loading early if possible. Transactions that aborted after `last` have no records below
                 // last.stableOffset(). So the list is already complete for a reader that stops at that offset.
                 if (last.stableOffset() > lastOffset) {

@@ -87,7 +87,7 @@ public final class BatchLoader {
                 chunks.add(new ArrayList<>());
                 sizeBytes = added;
             }
-            chunks.get(chunks.size() - 1).add(element);
+            chunks.getLast().add(element);
         }
         return chunks;
     }

@@ -85,7 +85,7 @@ public final class EarlyDownloads implements AutoCloseable {
     }
 
     public EarlyDownloads(ObjectStore objects) {
-        this(objects, Optional.empty(), unused -> {});
+        this(objects, Optional.empty(), _ -> {});
     }
 
     EarlyDownloads(ObjectStore objects, Optional<SharedWindows> windows, Sleeper sleeper) {
@@ -146,7 +146,7 @@ public final class EarlyDownloads implements AutoCloseable {
         long leftBytes = memoryForAll(fitting);
         startedBytes.addAndGet(leftBytes * sharing);
         for (int from = 0, end = 0; from < fitting.size(); from = end) {
-            long fullBytes = sharing * Math.min(LARGE_GET_BYTES, Math.max(LARGE_GET_BYTES / 4, sizeBytes() / sharing));
+            long fullBytes = (long) sharing * Math.clamp(sizeBytes() / sharing, LARGE_GET_BYTES / 4, LARGE_GET_BYTES);
             // A small rest joins the last portion, and so needs no GET of its own.
             long restBytes = leftBytes - fullBytes < fullBytes / 4 ? 0 : leftBytes - fullBytes;
             while (leftBytes > restBytes) {

@@ -95,7 +95,7 @@ final class PartitionSteps {
         if (timestampMs <= maxMs) {
             return;
         }
-        TimeSteps newest = chunks.isEmpty() ? null : chunks.get(chunks.size() - 1);
+        TimeSteps newest = chunks.isEmpty() ? null : chunks.getLast();
         if (newest == null || newest.last().timestampMs() != maxMs || newest.sizeBytes() > CHUNK_BYTES) {
             newest = new TimeSteps(maxMs);
             chunks.add(newest);
@@ -145,7 +145,7 @@ final class PartitionSteps {
 
     /** Searches for the first chunk that fails a test which all older ones pass. */
     private int countWhile(Predicate<TimeSteps> test) {
-        return -1 - Collections.binarySearch(chunks, new TimeSteps(0), (chunk, unused) -> test.test(chunk) ? -1 : 1);
+        return -1 - Collections.binarySearch(chunks, new TimeSteps(0), (chunk, _) -> test.test(chunk) ? -1 : 1);
     }
 
     /** Needs fewer bytes than {@link #heapBytes}. */

@@ -106,7 +106,7 @@ final class AppendPlan {
 
     private Optional<BatchReference.Run> joinedToLastRun(PendingBatch batch) {
         return !references.isEmpty()
-                        && references.get(references.size() - 1) instanceof BatchReference.Run last
+                        && references.getLast() instanceof BatchReference.Run last
                         && batch.reference().orElseThrow() instanceof BatchReference.Run next
                 ? last.join(next)
                 : Optional.empty();

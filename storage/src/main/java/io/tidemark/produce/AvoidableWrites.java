@@ -61,11 +61,11 @@ public final class AvoidableWrites {
     }
 
     private static long uploads(long bytes) {
-        return bytes <= SmallObjectItem.MAX_SIZE_BYTES ? 0 : (bytes - 1) / FlushQueue.MAX_FLUSH_BYTES + 1;
+        return bytes <= SmallObjectItem.MAX_SIZE_BYTES ? 0 : Math.ceilDiv(bytes, FlushQueue.MAX_FLUSH_BYTES);
     }
 
     private static long units(long bytes) {
-        return bytes <= SmallObjectItem.MAX_SIZE_BYTES ? (bytes + WRITE_UNIT_BYTES - 1) / WRITE_UNIT_BYTES : 0;
+        return bytes <= SmallObjectItem.MAX_SIZE_BYTES ? Math.ceilDiv(bytes, WRITE_UNIT_BYTES) : 0;
     }
 
     synchronized Totals totals() {

@@ -237,26 +237,29 @@ final class BatchAppendPipeline {
     }
 
     private void follow(AppendDecision decision, PartitionHead head, PendingBatch batch) {
-        if (decision instanceof AppendDecision.Duplicate duplicate) {
-            batch.setDuplicate();
-            batch.appendedAt(duplicate.baseOffset(), head);
-        } else if (decision instanceof AppendDecision.Reject reject) {
-            if (reject.details().equals(AppendDecision.USED_SEQUENCE)) {
-                usedSequences.put(UsedSequence.of(batch), true);
+        switch (decision) {
+            case AppendDecision.Duplicate duplicate -> {
+                batch.setDuplicate();
+                batch.appendedAt(duplicate.baseOffset(), head);
             }
-            batch.answer(ResultOrError.failure(reject.details()));
-        } else if (decision == Prerequisite.NEWER_HEAD) {
-            heads.read(batch.partition());
-        } else if (decision == Prerequisite.OFFLOADED_STATE) {
-            long producerId = batch.content().producer().orElseThrow().producerId();
-            batch.setOffloadedState(head, tails.offloadedProducers().read(batch.partition(), producerId));
-        } else if (decision == Prerequisite.NEW_OBJECT) {
-            store(List.of(batch));
-        } else {
-            PartitionHead offloaded = tails.offloadedProducers()
-                    .offloadAll(batch.partition(), head, environment.clock().instant());
-            if (offloaded.producers().size() >= AppendDecision.MAX_PRODUCERS) {
-                batch.answer(ResultOrError.failure(TOO_MANY_PRODUCERS));
+            case AppendDecision.Reject reject -> {
+                if (reject.details().equals(AppendDecision.USED_SEQUENCE)) {
+                    usedSequences.put(UsedSequence.of(batch), true);
+                }
+                batch.answer(ResultOrError.failure(reject.details()));
+            }
+            case Prerequisite.NEWER_HEAD -> heads.read(batch.partition());
+            case Prerequisite.OFFLOADED_STATE -> {
+                long producerId = batch.content().producer().orElseThrow().producerId();
+                batch.setOffloadedState(head, tails.offloadedProducers().read(batch.partition(), producerId));
+            }
+            case Prerequisite.NEW_OBJECT -> store(List.of(batch));
+            default -> {
+                PartitionHead offloaded = tails.offloadedProducers()
+                        .offloadAll(batch.partition(), head, environment.clock().instant());
+                if (offloaded.producers().size() >= AppendDecision.MAX_PRODUCERS) {
+                    batch.answer(ResultOrError.failure(TOO_MANY_PRODUCERS));
+                }
             }
         }
     }

@@ -219,7 +219,7 @@ public final class BatchProduceService {
             if (bytes > 0 && !recordErrors.tryReserve(bytes)) {
                 return ResultOrError.failure(details.error(), details.message());
             }
-            CompletableFuture<?> unused = answered.whenComplete((result, failure) -> recordErrors.release(bytes));
+            CompletableFuture<?> _ = answered.whenComplete((result, failure) -> recordErrors.release(bytes));
         }
         return checked;
     }

@@ -155,7 +155,7 @@ final class FlushQueue implements FlushSchedule.Queue {
             }
             callers.add(new Caller(request, turn));
         }
-        CompletableFuture<?> unused = request.results().whenComplete((results, failure) -> turn.complete(false));
+        CompletableFuture<?> _ = request.results().whenComplete((results, failure) -> turn.complete(false));
         await(turn);
         return turn.join();
     }

@@ -237,7 +237,7 @@ public final class IntervalWriter {
         synchronized (this) {
             connection.unread.addAll(0, rest);
         }
-        CompletableFuture<?> unused = rest.get(0).parts().awaitMemory().thenRun(() -> startReader(connection));
+        CompletableFuture<?> _ = rest.get(0).parts().awaitMemory().thenRun(() -> startReader(connection));
         queue.makeAllDueExcept(Set.of());
         queue.flushIfDue();
     }
@@ -267,7 +267,7 @@ public final class IntervalWriter {
                 schedule.count(received.scheduled(), EarlyFlushCause.BULK);
             }
         }
-        CompletableFuture<?> unused = parts.results().whenComplete((results, failure) -> {
+        CompletableFuture<?> _ = parts.results().whenComplete((results, failure) -> {
             if (failure == null) {
                 forget(connection, received);
                 received.answer().complete(results);

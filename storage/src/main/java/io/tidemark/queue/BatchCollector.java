@@ -45,7 +45,7 @@ final class BatchCollector {
         if (held.isEmpty()) {
             return;
         }
-        BatchWindow window = window(new OffsetRange(held.get(0), held.get(held.size() - 1) + 1), demand);
+        BatchWindow window = window(new OffsetRange(held.get(0), held.getLast() + 1), demand);
         failure = failure.or(window::failure);
         BitSet sent = new BitSet();
         long reached = window.passed().to();

@@ -99,7 +99,7 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
                 batches.add(new ArrayList<>());
                 room = BATCH_BYTES;
             }
-            batches.get(batches.size() - 1).add(record);
+            batches.getLast().add(record);
             room -= sizeBytes;
         }
         return batches;

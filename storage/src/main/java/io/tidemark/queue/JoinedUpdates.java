@@ -110,7 +110,7 @@ final class JoinedUpdates {
     }
 
     private List<Supplier<Changed>> commit(QueuePartition partition, List<Change> changes) {
-        OpenQueue queue = changes.get(changes.size() - 1).queue();
+        OpenQueue queue = changes.getLast().queue();
         PartitionOffsets offsets = reader.offsets(partition);
         // A cached item could call a lock lost or finished that is held. Only an update that applies proves it right.
         ShareItem seen = cache.lastSeen(queue, partition)

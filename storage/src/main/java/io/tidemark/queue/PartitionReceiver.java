@@ -191,7 +191,7 @@ record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache
                     partition.share().epoch(),
                     token,
                     found.get(0).record().offset(),
-                    found.get(found.size() - 1).record().offset());
+                    found.getLast().record().offset());
             found.forEach(each -> records.add(
                     new ReceivedRecord(each, lease.mark(each.record().offset()).deliveries(), lock)));
         }

@@ -159,7 +159,7 @@ public final class QueueService {
             List<Integer> acknowledged = acknowledgements.partitions();
             boolean stays = !acknowledged.isEmpty() && environment.random().nextInt(LEAVES_ONE_IN) != 0;
             if (stays) {
-                tryInOrder(List.of(acknowledged.get(acknowledged.size() - 1)), page);
+                tryInOrder(List.of(acknowledged.getLast()), page);
             }
             if (!records.isEmpty()) {
                 return answerWithoutPause();

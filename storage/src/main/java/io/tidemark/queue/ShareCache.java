@@ -82,7 +82,7 @@ final class ShareCache {
             awaited.forEach(partition -> waiting.computeIfAbsent(partition, absent -> new IdentityHashMap<>(2))
                     .put(consumer, true));
         }
-        CompletableFuture<Boolean> unused = consumer.whenComplete((isWoken, failure) -> {
+        CompletableFuture<Boolean> _ = consumer.whenComplete((isWoken, failure) -> {
             synchronized (waiting) {
                 awaited.forEach(partition -> waiting.computeIfPresent(partition, (same, consumers) -> {
                     consumers.remove(consumer);

@@ -211,7 +211,7 @@ final class SharePlan {
         if (!held.isEmpty()) {
             Lease lease = lease(token);
             leases.remove(token);
-            storeSplit(token, lease, (int) (held.get(held.size() - 1) + 1 - lease.first()));
+            storeSplit(token, lease, (int) (held.getLast() + 1 - lease.first()));
         }
     }
 

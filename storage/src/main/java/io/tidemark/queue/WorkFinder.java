@@ -133,7 +133,7 @@ record WorkFinder(ItemStore items, ShareStore shares, StoreClock clock, RandomGe
         List<Integer> left = new ArrayList<>(partitions);
         List<Integer> picked = new ArrayList<>();
         while (picked.size() < most && !left.isEmpty()) {
-            picked.add(left.remove(random.nextInt(left.size())));
+            picked.add(left.remove(/* index */ random.nextInt(left.size())));
         }
         return picked;
     }

@@ -177,7 +177,7 @@ public final class ConflictSearch implements ConditionCheck {
                 }
                 checkedUpTo = ranges.isEmpty()
                         ? stretchEnd
-                        : Math.min(stretchEnd, ranges.get(ranges.size() - 1).lastOffset() + 1);
+                        : Math.min(stretchEnd, ranges.getLast().lastOffset() + 1);
             }
             return true;
         }

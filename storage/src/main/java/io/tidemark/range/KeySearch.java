@@ -236,8 +236,7 @@ final class KeySearch {
                 List<Long> asked = new ArrayList<>();
                 for (long hit : open) {
                     if (asked.isEmpty()
-                            || (asked.size() < SEGMENTS_AT_ONCE
-                                    && Math.abs(hit - asked.get(asked.size() - 1)) >= distance)) {
+                            || (asked.size() < SEGMENTS_AT_ONCE && Math.abs(hit - asked.getLast()) >= distance)) {
                         asked.add(hit);
                     }
                 }
@@ -247,7 +246,7 @@ final class KeySearch {
                         .mapToLong(segment -> segment.lastOffset() + 1 - segment.beginOffset())
                         .min()
                         .orElseThrow();
-                open = open.subList(0, open.indexOf(asked.get(asked.size() - 1))).stream()
+                open = open.subList(0, open.indexOf(asked.getLast())).stream()
                         .filter(hit -> segmentOf(segments, hit).isEmpty())
                         .toList();
             }

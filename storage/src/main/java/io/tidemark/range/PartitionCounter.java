@@ -211,8 +211,7 @@ final class PartitionCounter {
                 return;
             }
         }
-        next = Math.min(
-                stretch.offsets().end(), step.get(step.size() - 1).range().lastOffset() + 1);
+        next = Math.min(stretch.offsets().end(), step.getLast().range().lastOffset() + 1);
         duty = Duty.COUNT;
     }
 

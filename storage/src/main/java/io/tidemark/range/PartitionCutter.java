@@ -209,7 +209,7 @@ final class PartitionCutter {
                 rest(
                         pieces.isEmpty()
                                 ? cursor.timeMs()
-                                : pieces.get(pieces.size() - 1).cursor().timeMs()));
+                                : pieces.getLast().cursor().timeMs()));
     }
 
     private Piece rest(long timeMs) {

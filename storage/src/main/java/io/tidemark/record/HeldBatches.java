@@ -75,7 +75,7 @@ public final class HeldBatches {
         if (copies.isEmpty()) {
             return this;
         }
-        long reached = isComplete ? end : copies.get(copies.size() - 1).lastOffset() + 1;
+        long reached = isComplete ? end : copies.getLast().lastOffset() + 1;
         return new HeldBatches(
                 offset,
                 reached,

@@ -20,7 +20,7 @@ final class ReusedCodecs {
     /** The buffers of all codecs together. */
     private static final int SET_BYTES = 280 << 10;
 
-    static final int MAX_IDLE = (int) Math.max(1, Math.min(16, HeapShare.IDLE_CODECS.bytes() / SET_BYTES));
+    static final int MAX_IDLE = Math.clamp(HeapShare.IDLE_CODECS.bytes() / SET_BYTES, 1, 16);
 
     /** The blocks of LZ4 in all usual producers. Larger buffers are not kept. */
     private static final int BLOCK_BYTES = 64 << 10;

@@ -17,7 +17,7 @@ public final class TwoWaySearch implements Predicate<Bytes> {
 
     static {
         // If the quick compiler meets a use of the handle that has never run, it makes a slow call of it for ever.
-        long unused = wordAt(new byte[Long.BYTES], 0);
+        var _ = wordAt(new byte[Long.BYTES], 0);
     }
 
     private final Bytes part;
@@ -124,7 +124,7 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         int start = 0;
         int period = 1;
         for (int i = 1; i < text.size(); i++) {
-            int order = sign * Byte.compare(text.at(i), text.at(i - period));
+            int order = sign * (text.at(i) - text.at(i - period));
             if (order < 0) {
                 period = i - start + 1;
             } else if (order > 0) {

@@ -200,7 +200,7 @@ public final class BucketOwnership {
                         page -> !page.isEmpty(),
                         page -> page.size() < ObjectStore.MAX_LISTED
                                 ? List.of()
-                                : bucket.list(prefix, page.get(page.size() - 1).key(), ObjectStore.MAX_LISTED))
+                                : bucket.list(prefix, page.getLast().key(), ObjectStore.MAX_LISTED))
                 .flatMap(List::stream)
                 .map(StoredObject::key);
     }

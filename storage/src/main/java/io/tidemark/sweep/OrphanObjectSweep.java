@@ -284,7 +284,7 @@ public final class OrphanObjectSweep {
                 String after = positionOf(cursor);
                 cursor = found.isEmpty()
                         ? cursor.nextRange()
-                        : cursor.listedTo(found.get(found.size() - 1).key());
+                        : cursor.listedTo(found.getLast().key());
                 Optional<List<StoredObject>> gone =
                         deleter.sweep(after, positionOf(cursor), found, referenced, begin.begunAt());
                 if (gone.isEmpty()) {

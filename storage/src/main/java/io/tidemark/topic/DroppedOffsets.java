@@ -25,8 +25,8 @@ public record DroppedOffsets(List<Range> ranges) {
     /** Adds a range above all others. It extends one that ends where it begins. */
     public DroppedOffsets plus(long from, long to) {
         List<Range> all = new ArrayList<>(ranges);
-        boolean extendsLast = !all.isEmpty() && all.get(all.size() - 1).to() == from;
-        all.add(new Range(extendsLast ? all.remove(all.size() - 1).from() : from, to));
+        boolean extendsLast = !all.isEmpty() && all.getLast().to() == from;
+        all.add(new Range(extendsLast ? all.removeLast().from() : from, to));
         return new DroppedOffsets(all);
     }
 

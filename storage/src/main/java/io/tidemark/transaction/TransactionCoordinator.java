@@ -213,7 +213,7 @@ public final class TransactionCoordinator {
         if (stored.size() < PAGE_SIZE && described.size() == stored.size()) {
             return new TransactionDescription.Page(described, Optional.empty());
         }
-        String last = described.get(described.size() - 1).transactionalId();
+        String last = described.getLast().transactionalId();
         return new TransactionDescription.Page(described, Optional.of(last));
     }
 

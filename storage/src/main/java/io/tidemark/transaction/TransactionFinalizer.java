@@ -32,7 +32,7 @@ final class TransactionFinalizer {
     /** Partitions are sorted, so that simulations with the same seed have the same result. */
     private static final Comparator<PartitionInTransaction> BY_NAME_AND_NUMBER = Comparator.comparing(
                     (PartitionInTransaction added) -> added.topic().value())
-            .thenComparing(added -> added.partition().partition())
+            .thenComparingInt(added -> added.partition().partition())
             .thenComparing(added -> added.partition().topic().value());
 
     private final TransactionStateStore store;

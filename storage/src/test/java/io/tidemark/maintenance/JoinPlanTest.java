@@ -49,7 +49,7 @@ final class JoinPlanTest {
                     long size =
                             join.stream().mapToLong(JoinPlan.Part::sizeBytes).sum();
                     JoinPlan.Part result = new JoinPlan.Part(
-                            join.get(0).beginOffset(), join.get(join.size() - 1).endOffset(), size, 0, 0, size > 0);
+                            join.get(0).beginOffset(), join.getLast().endOffset(), size, 0, 0, size > 0);
                     copied += size;
                     segments -= join.size() - 1;
                     join.clear();

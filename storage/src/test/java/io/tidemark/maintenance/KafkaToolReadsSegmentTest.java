@@ -161,7 +161,7 @@ final class KafkaToolReadsSegmentTest {
 
     private long next(int partition) {
         List<DumpedBatch> before = sent.get(partition);
-        return before.isEmpty() ? 0 : before.get(before.size() - 1).lastOffset() + 1;
+        return before.isEmpty() ? 0 : before.getLast().lastOffset() + 1;
     }
 
     private Bytes batch(int request, int count, ProducerIdAndSequence idAndSequence, boolean transactional) {

@@ -51,7 +51,7 @@ final class PartlyDeletedDataTest {
     }
 
     private void deleteBefore(long offset) {
-        Object unused = heads.process()
+        var _ = heads.process()
                 .deleteRecords(new DeleteRecordsRequest(
                         heads.topic.name(),
                         List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))));

@@ -78,7 +78,7 @@ final class RandomCompactedLog {
 
     void endAll() {
         compacted.open().stream()
-                .sorted(Comparator.comparing(ProducerEpoch::producerId))
+                .sorted(Comparator.comparingLong(ProducerEpoch::producerId))
                 .forEach(transaction -> end(transaction, transaction.producerId() > 0));
     }
 

@@ -136,7 +136,7 @@ final class RandomCompactionTest {
         }
 
         private void run(FaultInjector stores, MaintenanceRequest request) {
-            MaintenanceReport unused = compacted.maintain(stores, request);
+            var _ = compacted.maintain(stores, request);
         }
 
         private void other(int depth) {

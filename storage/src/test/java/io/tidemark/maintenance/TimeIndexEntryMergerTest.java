@@ -41,7 +41,7 @@ final class TimeIndexEntryMergerTest {
                 .toList();
         LogSegment segment = new LogSegment(
                 pages.get(0).baseOffset(),
-                pages.get(pages.size() - 1).lastOffset(),
+                pages.getLast().lastOffset(),
                 ObjectId.create(Instant.EPOCH, new Random(1)),
                 1,
                 0,

@@ -142,7 +142,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
         request.setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(asked)));
         return wire.call(ApiKeys.LIST_OFFSETS, version, request, ListOffsetsResponseData::new).topics().stream()
                 .flatMap(answer -> answer.partitions().stream())
-                .sorted(Comparator.comparing(ListOffsetsPartitionResponse::partitionIndex))
+                .sorted(Comparator.comparingInt(ListOffsetsPartitionResponse::partitionIndex))
                 .map(answer -> new ListOffsetsOutcome(
                         Errors.forCode(answer.errorCode()), answer.offset(), answer.timestamp(), answer.leaderEpoch()))
                 .toList();

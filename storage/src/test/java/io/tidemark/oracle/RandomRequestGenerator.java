@@ -119,6 +119,7 @@ final class RandomRequestGenerator {
 
     /** Returns a random number from 0 to {@code bound - 1}. Small numbers are more frequent. */
     private int skewed(int bound) {
-        return Math.min(random.nextInt(bound), random.nextInt(bound));
+        int first = random.nextInt(bound);
+        return Math.min(first, random.nextInt(bound));
     }
 }

@@ -145,7 +145,7 @@ abstract class SizeRoutingObjectStoreContract extends ObjectStoreContract {
         while (!found.isEmpty()) {
             assertThat(found).hasSizeLessThanOrEqualTo(limit);
             found.forEach(object -> keys.add(object.key()));
-            found = objects().list(prefix, keys.get(keys.size() - 1), limit);
+            found = objects().list(prefix, keys.getLast(), limit);
         }
         return keys;
     }

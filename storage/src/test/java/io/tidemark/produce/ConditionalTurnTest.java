@@ -74,7 +74,7 @@ final class ConditionalTurnTest {
 
         String outcome = ANN.appendIf(own, sameKey(0), bytes -> {
             appends.add(startUntilItWaits(() -> BOB.append(own)));
-            passed.add(appends.get(appends.size() - 1).isDone());
+            passed.add(appends.getLast().isDone());
         });
 
         assertThat(outcome).isEqualTo("stored 2");

@@ -82,7 +82,7 @@ final class IntervalWriterTest {
             for (int sequence = 0; sequence < 5; sequence++) {
                 for (int producer = 0; producer < 10; producer++) {
                     Bytes batch = idempotent(idAndSequence(producer, 0, sequence), "v", 1);
-                    var unused = server.send("c" + producer, toPartitions(batch, 2, 1));
+                    var _ = server.send("c" + producer, toPartitions(batch, 2, 1));
                 }
                 server.time.sleep(Duration.ofMillis(10));
             }
@@ -306,7 +306,7 @@ final class IntervalWriterTest {
         };
         pausing.run(() -> {
             pausing.becomeBusy();
-            var unused = pausing.send("a", new ProduceRequest(Optional.empty(), List.of(first)));
+            var _ = pausing.send("a", new ProduceRequest(Optional.empty(), List.of(first)));
             pausing.time.sleep(interval.dividedBy(2));
             if (!kind.equals("caller")) {
                 var overlapped = pausing.send("a", 1, plain("v", 1));
@@ -382,7 +382,7 @@ final class IntervalWriterTest {
         eager.run(() -> {
             for (int i = 0; i < 10; i++) {
                 for (int j = 0; j < batchesAtOnce; j++) {
-                    var unused = eager.send(i + "-" + j, 0, batch);
+                    var _ = eager.send(i + "-" + j, 0, batch);
                 }
                 eager.time.sleep(Duration.ofMillis(1));
             }
@@ -398,7 +398,7 @@ final class IntervalWriterTest {
         wide.run(() -> {
             wide.becomeBusy();
             for (int partition = 19; partition > 0; partition--) {
-                var unused = wide.send("c" + partition, partition, batch);
+                var _ = wide.send("c" + partition, partition, batch);
             }
         });
 
@@ -518,7 +518,7 @@ final class IntervalWriterTest {
         List<Integer> refused = new CopyOnWriteArrayList<>();
         AtomicReference<Instant> pauseEnd = new AtomicReference<>(Instant.MIN);
         IntConsumer send = record -> {
-            var unused = server.send("a", 1, plain("v" + record, 1)).thenAccept(answer -> {
+            var _ = server.send("a", 1, plain("v" + record, 1)).thenAccept(answer -> {
                 if (answer instanceof ResultOrError.Failure) {
                     refused.add(record);
                     unsent.add(record);
@@ -669,7 +669,7 @@ final class IntervalWriterTest {
     }
 
     private void send(String connection, ProduceRequest request) {
-        var unused = server.send(connection, request);
+        var _ = server.send(connection, request);
     }
 
     private static ProduceRequest toPartitions(Bytes batch, int... partitions) {

@@ -223,7 +223,7 @@ final class SharedCommitMarkersTest {
             assertThat(head.offsets().high()).as("a record and a marker each").isEqualTo(2L * open.size());
             assertThat(head.lastStableOffset()).isEqualTo(head.offsets().high());
         }
-        Open last = open.get(open.size() - 1);
+        Open last = open.getLast();
         assertThat(server.env.process().produce(last.batch(0, 1)).get(0))
                 .as("a late batch")
                 .isInstanceOf(ResultOrError.Failure.class);

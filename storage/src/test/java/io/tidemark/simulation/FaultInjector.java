@@ -294,7 +294,7 @@ public final class FaultInjector implements StoreInterceptor {
 
     private StoreUnavailableException lose(StoreCall call, int number, Supplier<?> action, Fault fault) {
         if (fault.loss() == Loss.LOST_REPLY) {
-            Object unused = action.get();
+            var _ = action.get();
         }
         if (fault.delayCalls() > 0) {
             delayer.accept(new LateCall(number + fault.delayCalls(), action));
@@ -313,7 +313,7 @@ public final class FaultInjector implements StoreInterceptor {
     private void applyLateCalls(int number) {
         for (LateCall call : removeDueCalls(number)) {
             try {
-                Object unused = call.action().get();
+                var _ = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
                 // The delayed call can itself fail, for example in a second FaultInjector. Ignore that: the caller
                 // already got an exception when it made the call.

@@ -54,7 +54,7 @@ final class FaultInjectorTest {
         Map<Effect, Integer> lost = new EnumMap<>(Effect.class);
         for (int i = 0; i < times; i++) {
             try {
-                int unused = faults.intercept(call, () -> ++applied);
+                int _ = faults.intercept(call, () -> ++applied);
             } catch (StoreUnavailableException e) {
                 lost.merge(e.effect(), 1, Integer::sum);
             }

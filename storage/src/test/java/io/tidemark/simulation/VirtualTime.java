@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  */
 public final class VirtualTime implements RuntimeEnvironment.Sleeper, Scheduler {
     private final Queue<Wait> waiting =
-            new PriorityQueue<>(Comparator.comparing(Wait::end).thenComparing(Wait::number));
+            new PriorityQueue<>(Comparator.comparing(Wait::end).thenComparingLong(Wait::number));
     private final Semaphore turnEnded = new Semaphore(0);
     private final List<Throwable> failures = new ArrayList<>();
 
@@ -127,8 +127,7 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper, Scheduler 
             return;
         }
         Semaphore over = new Semaphore(0);
-        CompletableFuture<?> unused =
-                future.whenComplete((result, failure) -> resumeAfter(Duration.ZERO, over::release));
+        CompletableFuture<?> _ = future.whenComplete((result, failure) -> resumeAfter(Duration.ZERO, over::release));
         turnEnded.release();
         over.acquireUninterruptibly();
     }

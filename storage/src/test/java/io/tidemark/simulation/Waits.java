@@ -170,7 +170,7 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
     @Override
     public void await(CompletableFuture<?> future) {
         FutureTask<Boolean> done = new FutureTask<>(() -> true);
-        CompletableFuture<?> unused = future.whenComplete((result, failure) -> done.run());
+        CompletableFuture<?> _ = future.whenComplete((result, failure) -> done.run());
         join(done);
     }
 

@@ -145,7 +145,7 @@ public abstract class ObjectStoreContract {
             while (!page.isEmpty()) {
                 assertThat(page).hasSizeLessThanOrEqualTo(limit);
                 all.addAll(page);
-                page = listed("", key(page.get(page.size() - 1)), limit);
+                page = listed("", key(page.getLast()), limit);
             }
             assertThat(all).containsExactlyElementsOf(names);
         }

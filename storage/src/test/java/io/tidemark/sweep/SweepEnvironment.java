@@ -170,7 +170,7 @@ public class SweepEnvironment extends TestEnvironment {
                     .batches();
             assertThat(read).as("batches from %d on", next).isNotEmpty();
             batches += read.size();
-            next = read.get(read.size() - 1).lastOffset() + 1;
+            next = read.getLast().lastOffset() + 1;
         }
         return batches;
     }

@@ -79,7 +79,7 @@ public final class TestLogs implements TestExecutionListener {
     private void replaceConsole() {
         Logger root = Logger.getLogger("");
         Arrays.stream(root.getHandlers())
-                .filter(other -> other instanceof ConsoleHandler || other == handler)
+                .filter(other -> other instanceof ConsoleHandler || other.equals(handler))
                 .forEach(root::removeHandler);
         root.addHandler(handler);
     }

@@ -150,12 +150,12 @@ final class KafkaAndTidemarkProducer {
 
     private static ReadCommittedResult sorted(ReadCommittedResult read) {
         List<Bytes> batches = read.read().batches();
-        long end = batches.isEmpty() ? 0 : end(batches.get(batches.size() - 1));
+        long end = batches.isEmpty() ? 0 : end(batches.getLast());
         return new ReadCommittedResult(
                 read.read(),
                 read.aborted().stream()
                         .filter(each -> each.firstOffset() < end)
-                        .sorted(Comparator.comparing(ReadCommittedResult.Aborted::firstOffset))
+                        .sorted(Comparator.comparingLong(ReadCommittedResult.Aborted::firstOffset))
                         .toList());
     }
 

@@ -119,7 +119,7 @@ final class KafkaTransactions {
         if (answer.errorCode() != Errors.NONE.code()) {
             throw new IllegalStateException("no end: " + Errors.forCode(answer.errorCode()));
         }
-        Bytes unused = log.marker(topic, highBefore);
+        var _ = log.marker(topic, highBefore);
         return new ProducerEpoch(answer.producerId(), answer.producerEpoch());
     }
 

@@ -3,7 +3,6 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
-import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -117,7 +116,7 @@ final class RandomTransactionsCheck {
         // may return the offset of a deleted record, but Tidemark never does.
         for (long target : deletes ? new long[] {-2} : new long[] {-1, -2, -3, 0, time(), time()}) {
             same("offset at " + target, broker.listCommitted(topic, target), tidemark.listCommitted(topic, target));
-            ListOffsetsOutcome unused = both.listOffset(topic, target);
+            var _ = both.listOffset(topic, target);
         }
     }
 
@@ -125,13 +124,13 @@ final class RandomTransactionsCheck {
         List<Bytes> batches = read.read().batches();
         ByteBuffer last = batches.isEmpty()
                 ? ByteBuffer.allocate(RawBatch.RECORDS)
-                : ByteBuffer.wrap(batches.get(batches.size() - 1).toByteArray());
+                : ByteBuffer.wrap(batches.getLast().toByteArray());
         long end = last.getLong(RawBatch.BASE_OFFSET) + last.getInt(RawBatch.LAST_OFFSET_DELTA) + 1;
         List<ReadCommittedResult.Aborted> aborted = read.aborted().stream()
                 // Unlike Tidemark, Kafka also lists aborted transactions that begin after the fetched batches.
                 .filter(each -> each.firstOffset() < end && !batches.isEmpty())
                 .map(each -> new ReadCommittedResult.Aborted(number(each.producerId(), brokers), each.firstOffset()))
-                .sorted(Comparator.comparing(ReadCommittedResult.Aborted::firstOffset))
+                .sorted(Comparator.comparingLong(ReadCommittedResult.Aborted::firstOffset))
                 .toList();
         return List.of(shape(read.read(), brokers), aborted);
     }

@@ -53,7 +53,7 @@ final class FrozenServerIT {
                 int otherPort = isFirst ? secondPort : firstPort;
                 coordinator.signal("STOP");
                 Thread.sleep(FREEZE.toMillis());
-                OptionalInt unused =
+                OptionalInt _ =
                         ConditionWaiter.until(checker::coordinatorPort, port -> port.equals(OptionalInt.of(otherPort)));
                 coordinator.signal("CONT");
                 proxy.reset();

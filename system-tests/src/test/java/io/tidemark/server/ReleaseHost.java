@@ -42,7 +42,7 @@ final class ReleaseHost implements AutoCloseable {
             assertThat(build.waitFor()).as(output).isZero();
             // The folder is the last line, after the messages of a build.
             List<String> lines = output.lines().toList();
-            String built = lines.get(lines.size() - 1) + "/server/target/local";
+            String built = lines.getLast() + "/server/target/local";
             return new Release(String.join(File.pathSeparator, built + "/*", built + "/lib/*", "target/test-classes"));
         }
 

@@ -111,7 +111,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         boolean wasCrowded = isCrowded(url.get());
         // The timeout of a socket ends neither a write nor an answer that trickles.
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        var unused = ended.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
+        var _ = ended.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
         boolean isAnswered = false;
         try {
             if (closed) {

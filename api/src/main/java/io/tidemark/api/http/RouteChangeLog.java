@@ -80,7 +80,7 @@ final class RouteChangeLog {
     private static void write(Route route, ApiRequest request, UnaryOperator<Change> outcome) {
         Change resource = request.path().keySet().stream()
                 .filter(variable -> !variable.equals("cluster_id"))
-                .sorted(Comparator.comparing(variable -> route.path().text().indexOf("{" + variable)))
+                .sorted(Comparator.comparingInt(variable -> route.path().text().indexOf("{" + variable)))
                 .map(variable -> Change.of(FIELDS.getOrDefault(variable, variable), request.variable(variable)))
                 .reduce(Change.WITHOUT_FIELDS, Change::with);
         Caller caller = request.invocation().context().caller();

@@ -145,7 +145,7 @@ public final class StrictJsonMapper {
                 }
                 if (token == JsonToken.VALUE_NUMBER_FLOAT) {
                     // Throws if the exponent does not fit into 32 bits.
-                    BigDecimal unused = parser.getDecimalValue();
+                    var _ = parser.getDecimalValue();
                 }
             } while (!parser.getParsingContext().inRoot());
             return parser.nextToken() == null;

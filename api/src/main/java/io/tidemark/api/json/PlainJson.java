@@ -53,7 +53,11 @@ final class PlainJson {
         if (byteAt(from + 1) == closing) {
             return from + 2;
         }
-        for (int count = outerNames; depth <= MAX_DEPTH; ) {
+        if (depth > MAX_DEPTH) {
+            return NO;
+        }
+        int count = outerNames;
+        while (true) {
             at = spaces(at + 1);
             if (closing == '}') {
                 at = spaces(newName(at, outerNames, count++));
@@ -63,7 +67,6 @@ final class PlainJson {
                 return byteAt(at) == closing ? at + 1 : NO;
             }
         }
-        return NO;
     }
 
     /** Takes a name without escapes, and its colon. */

@@ -73,7 +73,7 @@ public final class QueueJson {
 
     /** @param hasMore whether another page follows. Then {@code names} must not be empty. */
     public ObjectNode list(List<QueueName> names, boolean hasMore) {
-        Optional<String> next = hasMore ? Optional.of(text(names.get(names.size() - 1))) : Optional.empty();
+        Optional<String> next = hasMore ? Optional.of(text(names.getLast())) : Optional.empty();
         return RestResourcePathAndName.cluster(clusterId)
                 .list(
                         "queues",

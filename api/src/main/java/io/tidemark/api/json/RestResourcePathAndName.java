@@ -106,7 +106,7 @@ public record RestResourcePathAndName(String path, String name) {
             ObjectNode member = rest.next();
             sizeBytes += GatewayResponse.sizeOf(Bytes.wrap(StrictJsonMapper.bytes(member))) + 1;
             if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES && !page.isEmpty()) {
-                String last = page.get(page.size() - 1).path(nameField).asText();
+                String last = page.getLast().path(nameField).asText();
                 return list(collection, kind, Optional.of(last), page);
             }
             page.add(member);

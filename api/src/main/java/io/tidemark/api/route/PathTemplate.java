@@ -60,7 +60,7 @@ public record PathTemplate(String text, List<String> parts) {
         // Most templates differ from a request in the first segment. Each request is compared with all of them.
         boolean mayBeWide = segments.size() > parts.size() && segments.get(1).equals(parts.get(1));
         int wide = mayBeWide ? wideIndex() : -1;
-        if (wide < 0 || segments.get(segments.size() - 1).isEmpty()) {
+        if (wide < 0 || segments.getLast().isEmpty()) {
             return segments;
         }
         List<String> all = new ArrayList<>(segments);

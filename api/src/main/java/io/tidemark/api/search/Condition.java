@@ -52,7 +52,7 @@ public record Condition(String path, String operator, String typed) {
         List<List<Condition>> alternatives = new ArrayList<>();
         alternatives.add(new ArrayList<>());
         for (MatchResult typed : found) {
-            alternatives.get(alternatives.size() - 1).add(of(typed));
+            alternatives.getLast().add(of(typed));
             if ("or".equalsIgnoreCase(typed.group(4))) {
                 alternatives.add(new ArrayList<>());
             }

@@ -159,7 +159,7 @@ final class FieldValue {
         List<String> parts = new ArrayList<>();
         for (int length = 0; length <= MAX_NAME_CHARS && !json.nextToken().isStructEnd(); ) {
             parts.add(nameOf(json));
-            length += parts.get(parts.size() - 1).length();
+            length += parts.getLast().length();
         }
         return first == JsonToken.START_ARRAY
                 ? "[" + String.join(",", parts) + "]"

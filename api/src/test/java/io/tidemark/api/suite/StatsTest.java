@@ -409,9 +409,8 @@ abstract class StatsTest {
 
     private List<JsonNode> pages(String fields) {
         List<JsonNode> pages = new ArrayList<>(List.of(ask(fields)));
-        while (pages.get(pages.size() - 1).has("next_page_token")) {
-            pages.add(
-                    ask(fields + ",'page_token':" + pages.get(pages.size() - 1).path("next_page_token")));
+        while (pages.getLast().has("next_page_token")) {
+            pages.add(ask(fields + ",'page_token':" + pages.getLast().path("next_page_token")));
         }
         return pages;
     }

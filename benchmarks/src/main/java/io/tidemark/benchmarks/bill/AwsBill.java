@@ -229,6 +229,7 @@ public final class AwsBill implements Callable<Integer> {
                 + limit;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // That annotation would need another library.
     private static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }

@@ -281,14 +281,14 @@ final class Clients {
                     answer.get();
                 }
             } else if (workload.habit() instanceof Backlog) {
-                Future<?> unused = send(new ProducerRecord<>(TOPIC, value));
+                var _ = send(new ProducerRecord<>(TOPIC, value));
             } else if (workload.habit() instanceof Commits) {
                 producer.beginTransaction();
-                Future<?> unused = send();
+                var _ = send();
                 producer.commitTransaction();
             } else if (workload.has(Arrivals.TIMER)) {
                 time.sleepUntil(nextArrivalNanos);
-                Future<?> unused = send();
+                var _ = send();
                 nextArrivalNanos += step % Math.round(rate) == 0 ? TIMER.toNanos() : 0;
             } else if (workload.has(Arrivals.BURSTS)) {
                 stream(rate * (BURST_SECONDS + BURST_PAUSE_SECONDS) / BURST_SECONDS, randomTime(BURST_SECONDS));
@@ -323,7 +323,7 @@ final class Clients {
 
         private void sendNextArrival(double recordsPerSecond) {
             time.sleepUntil(nextArrivalNanos);
-            Future<?> unused = send();
+            var _ = send();
             nextArrivalNanos += randomTime(1 / recordsPerSecond).toNanos();
         }
 

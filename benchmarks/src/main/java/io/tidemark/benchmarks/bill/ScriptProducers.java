@@ -66,7 +66,7 @@ final class ScriptProducers {
                 "--earlier-rate=" + setup.earlierRate()));
         command.addAll(options(workload.habit()));
         if (workload.library() == Library.LIBRDKAFKA_WITH_LANES) {
-            int lanes = Math.min(Lanes.MAX, (workload.partitions() + PARTITIONS_PER_LANE - 1) / PARTITIONS_PER_LANE);
+            int lanes = Math.min(Lanes.MAX, Math.ceilDiv(workload.partitions(), PARTITIONS_PER_LANE));
             command.addAll(List.of("--idempotent", "--client-id=lanes=" + lanes));
         } else if (workload.library() == Library.IDEMPOTENT_LIBRDKAFKA) {
             command.add("--idempotent");

@@ -16,6 +16,6 @@ public final class ClientPreloader {
 
     private static void load() {
         new HttpTransport(Optional.empty()).close();
-        var unused = Page.JSON;
+        var _ = Page.JSON;
     }
 }

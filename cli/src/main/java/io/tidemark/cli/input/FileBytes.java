@@ -152,7 +152,7 @@ public final class FileBytes {
                 awaitMore.run();
                 block = appended(position);
             }
-            int kept = Math.min(overlap.length, Math.max(0, OVERLAP_BYTES - block.length));
+            int kept = Math.clamp(OVERLAP_BYTES - block.length, 0, overlap.length);
             int added = Math.min(block.length, OVERLAP_BYTES);
             overlap = ByteBuffer.allocate(kept + added)
                     .put(overlap, overlap.length - kept, kept)

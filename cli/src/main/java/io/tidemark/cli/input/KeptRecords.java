@@ -42,13 +42,13 @@ final class KeptRecords implements Consumer<InputRecord> {
         NewRecord record = input.record();
         int size = 2 * Long.BYTES + 2 * Integer.BYTES + (int) record.payloadBytes();
         long takenBytes = record.headers().isEmpty() ? REST_BYTES : input.memoryBytes();
-        if (chunks.isEmpty() || chunks.get(chunks.size() - 1).remaining() < size) {
+        if (chunks.isEmpty() || chunks.getLast().remaining() < size) {
             // A multiple of the size leaves no gap if the records are alike.
             int capacity = size * (1 + CHUNK_BYTES / size);
             chunks.add(ByteBuffer.allocate(capacity));
             takenBytes += capacity;
         }
-        ByteBuffer bytes = chunks.get(chunks.size() - 1).putLong(input.line()).putLong(record.timestampMs());
+        ByteBuffer bytes = chunks.getLast().putLong(input.line()).putLong(record.timestampMs());
         put(bytes, record.key());
         put(bytes, record.value());
         rests.add(new Rest(record.headers(), input.hasOwnTime(), input.exportedPartition(), input.exportedOffset()));

@@ -180,8 +180,7 @@ final class TimeAdvice {
         boolean countsMillis = numbers.size() == 4 && gaps.get(3).equals(":");
         boolean isPadded = !countsMillis && numbers.stream().skip(1).limit(2).allMatch(part -> part.length() == 2);
         List<String> letters = new ArrayList<>(List.of(hour, isPadded ? "mm" : "m", isPadded ? "ss" : "s"));
-        letters.add(
-                "S".repeat(countsMillis ? 3 : numbers.get(numbers.size() - 1).length()));
+        letters.add("S".repeat(countsMillis ? 3 : numbers.getLast().length()));
         StringBuilder pattern = new StringBuilder();
         for (int i = 0; i < numbers.size(); i++) {
             pattern.append(literal(gaps.get(i))).append(letters.get(i));

@@ -45,7 +45,7 @@ final class BatchSender implements AutoCloseable {
                 .toList();
         long allowed = topic.number("max.message.bytes") - TargetTopic.OVERHEAD_BYTES;
         this.batchBytes = Math.min(Math.min(MAX_BATCH_BYTES, allowed), BUFFER_BYTES / partitions.size());
-        this.inFlight = Math.min(MAX_IN_FLIGHT, Math.max(1, SENDERS / partitions.size()));
+        this.inFlight = Math.clamp(SENDERS / partitions.size(), 1, MAX_IN_FLIGHT);
     }
 
     /** Takes the record with this number in its file. */

@@ -168,7 +168,7 @@ final class DoubledRecords {
                 .put("order", "partition")
                 .put(
                         "from",
-                        Instant.ofEpochMilli(Math.max(0, Math.min(firstMs, LAST_BOUND_MS)))
+                        Instant.ofEpochMilli(Math.clamp(firstMs, 0, LAST_BOUND_MS))
                                 .toString());
         if (lastMs < LAST_BOUND_MS) {
             query.put("to", Instant.ofEpochMilli(Math.max(0, lastMs) + 1).toString());

@@ -224,7 +224,7 @@ public final class LoadCommand implements Callable<Integer> {
         for (SourceFile file : ordered) {
             // A log is empty after its rotation. Any other load without a record is a mistake.
             boolean mayBeEmpty = !checked.isEmpty()
-                    || !file.equals(ordered.get(ordered.size() - 1))
+                    || !file.equals(ordered.getLast())
                     || opened.stream().anyMatch(any -> firstPass.history().knows(any.name()));
             Report.about(file.path(), () -> check(file, mayBeEmpty, firstPass.after(checked)))
                     .ifPresent(checked::add);

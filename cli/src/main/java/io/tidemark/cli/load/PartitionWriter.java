@@ -116,7 +116,7 @@ final class PartitionWriter {
                 if (stored == before) {
                     topic.requireNotDeleted(api);
                     throw new CommandFailure("lines " + rest.get(0).line() + " to "
-                            + rest.get(rest.size() - 1).line() + ": " + e.getMessage());
+                            + rest.getLast().line() + ": " + e.getMessage());
                 }
             }
         }

@@ -17,6 +17,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -48,7 +49,7 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
                         group -> name.equals("last")
                                 ? group.last(field)
                                 : orNull(group.numbers(field)
-                                        .map(RESULTS.get(name))
+                                        .map(Objects.requireNonNull(RESULTS.get(name)))
                                         .map(DecimalNode::new))));
     }
 

@@ -92,7 +92,7 @@ class ConnectionOptionsIT {
     void forbiddenWithAFarDateNamesOnlyTheClock(int minutes, String token, String end) throws IOException {
         try (ServerSocket gateway = listen()) {
             String date = DateUtils.formatStandardDate(Instant.now().plusSeconds(60L * minutes));
-            var unused = answerOnce(gateway, "403 Forbidden\r\nDate: " + date, "{\"message\":\"Forbidden\"}");
+            var _ = answerOnce(gateway, "403 Forbidden\r\nDate: " + date, "{\"message\":\"Forbidden\"}");
 
             assertThatThrownBy(() -> new ConnectionOptions()
                             .connect(Map.of("TIDEMARK_URL", url(gateway), "TIDEMARK_TOKEN", token)))

@@ -58,7 +58,7 @@ class IsoTimeTest {
         for (String text : texts) {
             Optional<WrittenTime.Zone> expected = new ZoneSpellings(ZoneOffset.UTC).after(text, 8);
             for (String before : List.of("Z", "z", "+02:00", "-0530", "+02", text.substring(8))) {
-                var unused = used.after(before, 0);
+                var _ = used.after(before, 0);
 
                 assertThat(used.after(text, 8)).as(before + ", then " + text).isEqualTo(expected);
             }

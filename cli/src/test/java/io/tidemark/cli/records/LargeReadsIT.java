@@ -238,7 +238,7 @@ class LargeReadsIT {
                 new ByteArraySerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
-            var unused = producer.send(new ProducerRecord<>("held", 0, START.toEpochMilli(), null, new byte[1]));
+            var _ = producer.send(new ProducerRecord<>("held", 0, START.toEpochMilli(), null, new byte[1]));
             producer.flush();
             write(topic, 0);
             assertThat(resume("held", "--to=2026-03-30T00:00Z").err()).contains("an open transaction holds back");
@@ -320,13 +320,13 @@ class LargeReadsIT {
         Instant early = Instant.now().minusSeconds(3_590);
         topic.write(NewRecord.of("first").time(early));
         resume("recent", "--from=-1h");
-        String from = requests.get(requests.size() - 1).replaceAll(".*(\"from\":\"[^\"]*\").*", "$1");
+        String from = requests.getLast().replaceAll(".*(\"from\":\"[^\"]*\").*", "$1");
         topic.write(NewRecord.of("second").time(early));
 
         CommandResult later = resume("recent", "--from=-1h", "--format=value");
 
         assertThat(later.out()).isEqualTo("second\n");
-        assertThat(requests.get(requests.size() - 1)).contains(from);
+        assertThat(requests.getLast()).contains(from);
         assertThat(Files.getPosixFilePermissions(directory.resolve("cursor")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }

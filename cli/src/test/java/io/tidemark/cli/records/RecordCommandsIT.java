@@ -165,7 +165,7 @@ class RecordCommandsIT {
             for (String outcome : List.of("committed", "aborted")) {
                 producer.beginTransaction();
                 for (int i = 0; i < 10; i++) {
-                    var unused = producer.send(new ProducerRecord<>("orders", i % 2, 1_000L + i, null, outcome + i));
+                    var _ = producer.send(new ProducerRecord<>("orders", i % 2, 1_000L + i, null, outcome + i));
                 }
                 producer.flush();
                 if (outcome.equals("committed")) {

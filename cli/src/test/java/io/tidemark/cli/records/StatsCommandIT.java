@@ -211,7 +211,7 @@ class StatsCommandIT {
             producer.initTransactions();
             for (int amount : List.of(10, 100, 1_000)) {
                 producer.beginTransaction();
-                var unused = producer.send(new ProducerRecord<>("paid", 0, null, "{\"n\":" + amount + "}"));
+                var _ = producer.send(new ProducerRecord<>("paid", 0, null, "{\"n\":" + amount + "}"));
                 producer.flush();
                 if (amount == 10) {
                     producer.commitTransaction();

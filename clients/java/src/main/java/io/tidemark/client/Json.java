@@ -70,7 +70,7 @@ final class Json {
         try {
             return strict.treeToValue(node, type);
         } catch (MismatchedInputException e) {
-            T unused = strict.treeToValue(withWholeNumbers(node), type);
+            var _ = strict.treeToValue(withWholeNumbers(node), type);
             return MAPPER.treeToValue(node, type);
         }
     }

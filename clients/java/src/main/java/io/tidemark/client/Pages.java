@@ -109,7 +109,7 @@ final class Pages {
 
     void pause(Duration time) {
         try {
-            boolean unused = closed.await(time.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = closed.await(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

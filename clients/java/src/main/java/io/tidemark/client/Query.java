@@ -79,7 +79,7 @@ public final class Query {
     private Query withTime(String field, JsonNode time, boolean moves) {
         return with(copy -> {
             copy.selection.set(field, time);
-            boolean unused = moves ? copy.moving.add(field) : copy.moving.remove(field);
+            var _ = moves ? copy.moving.add(field) : copy.moving.remove(field);
         });
     }
 

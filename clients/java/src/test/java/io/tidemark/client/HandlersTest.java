@@ -72,7 +72,7 @@ final class HandlersTest {
         List<OptionalLong> seen = new ArrayList<>();
         NewRecord plain = NewRecord.of(1);
 
-        var unused = Tidemark.onRecords(record -> seen.add(record.replay()))
+        var _ = Tidemark.onRecords(record -> seen.add(record.replay()))
                 .apply(TopicRecord.event(
                         plain, plain.header("tidemark-replay", "17"), plain.header("tidemark-replay", "soon")));
 

@@ -67,7 +67,7 @@ final class ScriptedApi implements AutoCloseable {
     }
 
     JsonNode last() {
-        return requests.get(requests.size() - 1).documents().get(0);
+        return requests.getLast().documents().get(0);
     }
 
     String lastValue() {

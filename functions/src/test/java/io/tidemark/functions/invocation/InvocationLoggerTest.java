@@ -183,6 +183,6 @@ class InvocationLoggerTest {
     }
 
     private JsonNode last() {
-        return StrictJsonMapper.read(output.get(output.size() - 1));
+        return StrictJsonMapper.read(output.getLast());
     }
 }

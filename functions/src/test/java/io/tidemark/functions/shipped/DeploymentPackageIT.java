@@ -269,9 +269,7 @@ class DeploymentPackageIT {
         assertThat(fault.path("partition").intValue()).isZero();
         assertThat(fault.path("request_id").textValue()).startsWith("invocation-");
         assertThat(fault.path("cold_start").isBoolean()).isTrue();
-        assertThat(lines.get(lines.size() - 1)
-                        .path("Errors.KAFKA_STORAGE_ERROR")
-                        .intValue())
+        assertThat(lines.getLast().path("Errors.KAFKA_STORAGE_ERROR").intValue())
                 .isOne();
     }
 

@@ -75,6 +75,7 @@ final class PackagedFunction implements AutoCloseable {
                         "-XX:MaxRAM=" + memoryMb + "m",
                         "-XX:MaxRAMPercentage=85",
                         "-XX:ActiveProcessorCount=2",
+                        "--enable-native-access=ALL-UNNAMED",
                         "-Xlog:class+load:file=" + classLog + ":none:filecount=0",
                         // Use the SnapStart hooks (CRaC) of AWS's runtime interface client, as Lambda does.
                         "-Dorg.crac.Core.Compat=com.amazonaws.services.lambda.crac",

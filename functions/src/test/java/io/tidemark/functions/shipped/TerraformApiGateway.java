@@ -90,7 +90,7 @@ final class TerraformApiGateway implements AutoCloseable {
         return routes.entrySet().stream()
                 .filter(route ->
                         request.matches(route.getKey().replace("{proxy+}", ".+").replaceAll("\\{\\w+}", "[^/]+")))
-                .min(Comparator.comparing(route -> route.getKey().split("\\{", -1).length));
+                .min(Comparator.comparingInt(route -> route.getKey().split("\\{", -1).length));
     }
 
     private static ObjectNode event(HttpExchange exchange) throws IOException {

@@ -100,7 +100,7 @@ public final class AvroSchema implements ParsedSchema {
 
     private static boolean isNumber(String text) {
         try {
-            double unused = Double.parseDouble(text);
+            var _ = Double.parseDouble(text);
             return true;
         } catch (NumberFormatException e) {
             return false;

@@ -72,7 +72,7 @@ final class AvroSize {
     void check(JsonNode schema) {
         Type root = new Type(schema, "");
         define(root);
-        Size unused = measure(root, SchemaPath.ROOT);
+        var _ = measure(root, SchemaPath.ROOT);
     }
 
     private void define(Type type) {

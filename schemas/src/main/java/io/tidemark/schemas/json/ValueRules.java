@@ -112,7 +112,9 @@ final class ValueRules {
         }
 
         boolean implies(Bound tight, Bound loose) {
-            int inwards = tight.value().compareTo(loose.value()) * (this == LOWER ? 1 : -1);
+            int inwards = this == LOWER
+                    ? tight.value().compareTo(loose.value())
+                    : loose.value().compareTo(tight.value());
             return inwards > 0 || (inwards == 0 && (tight.isExclusive() || !loose.isExclusive()));
         }
     }

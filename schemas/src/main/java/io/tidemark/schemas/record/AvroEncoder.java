@@ -183,7 +183,7 @@ final class AvroEncoder {
                 out.truncate(start);
             }
         }
-        readings.get(readings.size() - 1).run();
+        readings.getLast().run();
     }
 
     private void container(Schema schema, JsonNode value) {

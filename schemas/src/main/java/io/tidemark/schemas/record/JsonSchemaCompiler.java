@@ -87,7 +87,7 @@ final class JsonSchemaCompiler implements AutoCloseable {
                         .build())
                 .build();
         return new SchemaContext(dialect, registry) {
-            /** The registry takes true and false as schemas in each draft, but the library not in draft 4. */
+            // Tidemark takes true and false as schemas in each draft. The library refuses them in draft 4.
             @Override
             public Schema newSchema(SchemaLocation location, JsonNode node, @Nullable Schema parent) {
                 return draft == Draft.V4 && node.isBoolean()

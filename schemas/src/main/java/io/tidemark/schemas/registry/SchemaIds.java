@@ -56,7 +56,7 @@ final class SchemaIds {
         store.idOf(schema.guid()).ifPresent(id -> requireSameAsId(schema, id));
         requireSame(schema, lookup.add(schema), "id " + schema.id());
         requireSameAsId(schema, store.addGuid(schema.guid(), schema.id()));
-        int unused = store.addGuid(schema.content().fingerprint(), schema.id());
+        var _ = store.addGuid(schema.content().fingerprint(), schema.id());
     }
 
     private void requireSameAsId(StoredSchema schema, int idOfGuid) {

@@ -76,7 +76,7 @@ public final class ProtoParserPropertyTest {
             for (int copy = 0; copy < 10; copy++) {
                 byte[] changed = descriptor.clone();
                 changed[random.nextInt(changed.length)] = (byte) random.nextInt(random.nextBoolean() ? 16 : 128);
-                boolean unused = check(Base64.getEncoder().encodeToString(changed));
+                var _ = check(Base64.getEncoder().encodeToString(changed));
             }
         });
     }

@@ -39,7 +39,7 @@ final class JsonCodecTest {
             value = {
                 "{'properties':{'a':{'items':{'type':'integer'}}}} | {'a':[1]} | {'a':[1,'x']} | $.a[1]: string found, integer expected",
                 "{'uniqueItems':true} | {'a':1,'b':1} | [1,1] | $: must have only unique items",
-                "{'properties':{'#a':true},'patternProperties':{'b':true},'additionalProperties':false} | {'#a':1,'#b':1} | {'#text':1} | $.#text: ",
+                "{'properties':{'#a':true},'patternProperties':{'b':true},'additionalProperties':false} | {'#a':1,'#b':1} | {'#text':1} | $: property '#text'",
                 "{'additionalProperties':{'type':'string'}} | {'#text':'a'} | {'#text':1} | $.#text: integer found",
                 "{'minimum':0,'exclusiveMinimum':true} | 1 | 0 | $: must have",
                 "{'items':{'prefixItems':[{'type':'null'}],'items':false}} | [[null]] | [[1]] | $[0][0]: integer found",
@@ -54,6 +54,9 @@ final class JsonCodecTest {
                 "{'properties':{'n':{'$ref':'#'}},'type':'object'} | {'n':{'n':{}}} | {'n':{'n':1}} | $.n.n: integer found",
                 "{'$ref':'#/definitions/a','type':'null','definitions':{'a':{'type':'integer'}}} | 1 | null | $: null found",
                 "{'$schema':'http://json-schema.org/draft-04/schema#','maximum':1,'exclusiveMaximum':true} | 0 | 1 | $: must have",
+                "{'$schema':'http://json-schema.org/draft-04/schema#','properties':{'a':true,'b':false}} | {'a':1} | {'b':1} | $.b: ",
+                "{" + NEWEST
+                        + "'if':{'const':1},'then':{'$ref':'#'},'unevaluatedItems':false} | [] | 1 | $: the validation goes through more than",
                 "{" + NEWEST + "'prefixItems':[{'type':'null'}],'items':false} | [null] | [null,1] | $: index",
                 "{" + NEWEST
                         + "'allOf':[{'$ref':'#/$defs/a'}],'unevaluatedProperties':false,'$defs':{'a':{'$ref':'#/$defs/b'},'b':{'properties':{'x':true}}}} | {'x':1} | {'x':1,'y':1} | $: property",
@@ -78,7 +81,6 @@ final class JsonCodecTest {
                 "{" + NEWEST + "'items':[true]} | its items has a value that its draft does not allow",
                 "{'enum':[1e999999999]} | the exponent of a number is too large",
                 "{" + NEWEST + "'$dynamicAnchor':'a','items':{'$dynamicRef':'#a'}} | it has $dynamicRef",
-                "{" + NEWEST + "'$ref':'#','unevaluatedItems':false} | its $ref leads in a circle",
             })
     void schemaThatCannotValidateSaysWhyAndStillDecodes(String schema, String reason) {
         TestCodec codec = jsonSchema(schema);

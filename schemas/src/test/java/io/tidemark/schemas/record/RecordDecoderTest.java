@@ -128,9 +128,7 @@ final class RecordDecoderTest {
                         ((Shape.Struct) value.orElseThrow().shape()).sources().get(0))
                 .toList();
 
-        assertThat(parsed.get(ids.size()) == parsed.get(0))
-                .as("the first schema is used again")
-                .isTrue();
+        assertThat(parsed.get(ids.size())).as("the first schema is used again").isSameAs(parsed.getFirst());
     }
 
     @Test

@@ -41,6 +41,6 @@ public final class CauseMeter {
     }
 
     private StoreUsageCounter part(CostCause cause) {
-        return parts.computeIfAbsent(cause, unused -> whole.newPart());
+        return parts.computeIfAbsent(cause, _ -> whole.newPart());
     }
 }

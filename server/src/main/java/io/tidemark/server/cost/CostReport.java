@@ -58,7 +58,8 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
 
     private static void addCauses(ArrayNode json, RequestsByCause mean, RequestsByCause recent) {
         Arrays.stream(CostCause.values())
-                .sorted(Comparator.comparing((CostCause cause) -> mean.of(cause).dollarsPerMonth())
+                .sorted(Comparator.comparingDouble(
+                                (CostCause cause) -> mean.of(cause).dollarsPerMonth())
                         .reversed())
                 .forEach(cause -> putPrices(
                         json.addObject()

@@ -28,7 +28,7 @@ record EarlyClient(Key key, long requests, Instant last) {
         Map<Key, EarlyClient> sums = new LinkedHashMap<>();
         clients.forEach(client -> sums.merge(client.key, client, EarlyClient::plus));
         return sums.values().stream()
-                .sorted(Comparator.comparing(EarlyClient::requests).reversed())
+                .sorted(Comparator.comparingLong(EarlyClient::requests).reversed())
                 .limit(MAX_REPORTED)
                 .toList();
     }

@@ -321,7 +321,7 @@ public final class ConsumerGroupHttpApi {
     private ObjectNode summary(ConsumerGroupDescription group, PermissionChecker permissions)
             throws ExecutionException, InterruptedException {
         List<Lag> lags = lagReader.lags(group.groupId(), permissions::maySeeTopic);
-        Optional<Lag> largest = lags.stream().max(Comparator.comparing(Lag::records));
+        Optional<Lag> largest = lags.stream().max(Comparator.comparingLong(Lag::records));
         Optional<MemberDescription> reader =
                 largest.map(Lag::partition).map(ConsumerGroupStateReader.readers(group)::get);
         ObjectNode json = describe(resource(group.groupId()).part("lag-summary"), "KafkaConsumerGroupLagSummary", group)

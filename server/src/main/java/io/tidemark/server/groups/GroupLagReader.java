@@ -34,7 +34,7 @@ final class GroupLagReader {
 
     private static final Comparator<Lag> ORDER = Comparator.comparing(
                     (Lag lag) -> lag.partition().topic())
-            .thenComparing(lag -> lag.partition().partition());
+            .thenComparingInt(lag -> lag.partition().partition());
 
     private final Admin admin;
     private final Tidemark tidemark;

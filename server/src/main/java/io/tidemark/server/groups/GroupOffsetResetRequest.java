@@ -93,7 +93,7 @@ record GroupOffsetResetRequest(
     Map<TopicPartition, Long> apply(Admin admin, Tidemark tidemark, String groupId)
             throws ExecutionException, InterruptedException {
         TopicName name = HttpErrorConverter.valueOf(TopicName.parse(topic));
-        Map<TopicPartition, Long> targets = new TreeMap<>(Comparator.comparing(TopicPartition::partition));
+        Map<TopicPartition, Long> targets = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
         offsets.forEach((number, next) -> targets.put(new TopicPartition(topic, number), next));
         if (timestampMs.isPresent()) {
             targets.putAll(offsetsAt(tidemark, name, partitions(admin), timestampMs.get()));

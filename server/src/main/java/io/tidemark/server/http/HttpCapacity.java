@@ -39,7 +39,7 @@ record HttpCapacity(
                 new MemoryQueue(heap.newBudget(ServerPool.HTTP_WAITING_UPLOADS)),
                 new MemoryQueue(heap.newBudget(ServerPool.HTTP_UPLOADS)),
                 new MemoryQueue(heap.newBudget(ServerPool.HTTP_REPLIES)),
-                (int) Math.max(2, Math.min(64, heap.heapBytes() / HEAP_BYTES_FOR_A_THREAD)),
+                Math.clamp(heap.heapBytes() / HEAP_BYTES_FOR_A_THREAD, 2, 64),
                 tick);
     }
 

@@ -199,7 +199,7 @@ final class HttpConnections {
             exchanges.add(exchange);
             idle.remove(this);
             waiting.poll();
-            CompletableFuture<?> unused = exchange.ended().thenRun(() -> end(exchange));
+            CompletableFuture<?> _ = exchange.ended().thenRun(() -> end(exchange));
         }
 
         /** Vert.x does not tell the running request about the close if a pipelined one is only partly received. */
@@ -245,7 +245,7 @@ final class HttpConnections {
             // now.
             channel.pipeline().remove(HttpRequestDecoder.class);
             // Close below Vert.x, which would first wait until the client has read its answers.
-            Future<?> unused = channel.pipeline().firstContext().close();
+            var _ = channel.pipeline().firstContext().close();
         }
 
         void release() {

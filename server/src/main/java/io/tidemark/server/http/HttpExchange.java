@@ -199,7 +199,7 @@ final class HttpExchange {
         }
         enter(State.LOGGING_IN);
         request.pause();
-        CompletableFuture<?> unused = check.whenComplete((user, failure) -> onEventLoop(() -> {
+        CompletableFuture<?> _ = check.whenComplete((user, failure) -> onEventLoop(() -> {
             if (!ended.isDone()) {
                 goOn.run();
             }
@@ -234,7 +234,7 @@ final class HttpExchange {
         send(replyTo(error).with(Map.of("connection", "close")));
         Runnable close = () -> request.connection().close();
         if (request.isEnded()) {
-            CompletableFuture<?> unused = ended.thenRun(close);
+            var _ = ended.thenRun(close);
         } else {
             request.endHandler(end -> close.run());
             context.owner().setTimer(MAX_DISCARD.toMillis(), timer -> close.run());
@@ -306,7 +306,7 @@ final class HttpExchange {
         enter(State.WORKING);
         try {
             Supplier<ApiReply> allowed = () -> whileLoggedIn(answer);
-            CompletableFuture<?> unused = (isSplit ? requests.workOnSplit(allowed) : requests.work(isLarge, allowed))
+            CompletableFuture<?> _ = (isSplit ? requests.workOnSplit(allowed) : requests.work(isLarge, allowed))
                     .exceptionally(failure -> replyTo(failed(failure)))
                     .thenAccept(reply -> onEventLoop(() -> answered(reply)));
         } catch (RejectedExecutionException e) {
@@ -355,7 +355,7 @@ final class HttpExchange {
         WaitingRequests waiting = requests.waiting(isStream);
         String user = caller.name();
         if (waiting.tryAdd(user)) {
-            CompletableFuture<?> unused = ended.thenRun(() -> waiting.remove(user));
+            CompletableFuture<?> _ = ended.thenRun(() -> waiting.remove(user));
             return true;
         }
         reply.next().ifPresent(next -> next.due().cancel(false));
@@ -389,7 +389,7 @@ final class HttpExchange {
             stopWaiting();
             return;
         }
-        CompletableFuture<?> unused = next.due()
+        CompletableFuture<?> _ = next.due()
                 .thenRun(() -> onEventLoop(() -> {
                     if (state == State.WAITING_FOR_RECORDS && !ended.isDone()) {
                         schedule(next.reply());

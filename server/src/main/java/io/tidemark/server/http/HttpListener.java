@@ -153,7 +153,7 @@ public final class HttpListener {
         HttpExchange exchange = new HttpExchange(vertx.getOrCreateContext(), request, requests, access, logins);
         connections.begin(request.connection(), exchange);
         open.add(exchange);
-        CompletableFuture<?> unused = exchange.ended().thenRun(() -> open.remove(exchange));
+        CompletableFuture<?> _ = exchange.ended().thenRun(() -> open.remove(exchange));
         exchange.start(() -> connections.loggedIn(request.connection()));
     }
 
@@ -163,7 +163,7 @@ public final class HttpListener {
      */
     private void scheduleTick() {
         vertx.setTimer(requests.capacity().tick().toMillis(), timer -> {
-            CompletableFuture<?> unused = tick().whenComplete((counted, failure) -> scheduleTick());
+            CompletableFuture<?> _ = tick().whenComplete((counted, failure) -> scheduleTick());
         });
     }
 

@@ -8,7 +8,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.util.concurrent.Future;
 import io.tidemark.server.access.Certificate;
 import io.tidemark.server.access.CertificateFiles;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -82,7 +81,7 @@ final class HttpTls implements AutoCloseable {
                     "closing a connection after {}, client={}",
                     failure.getClass().getSimpleName(),
                     channel.channel().remoteAddress());
-            Future<?> unused = channel.close();
+            var _ = channel.close();
         }
     }
 

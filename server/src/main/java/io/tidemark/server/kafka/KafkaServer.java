@@ -270,7 +270,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
             }
             if (tls.isPresent()) {
                 // Kafka's authenticator asks for this name on the network thread. The address remembers the answer.
-                String unused = client.socket().getLocalAddress().getHostName();
+                var _ = client.socket().getLocalAddress().getHostName();
             }
             connections.add(client);
         } catch (IOException e) {

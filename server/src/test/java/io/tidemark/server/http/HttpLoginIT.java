@@ -361,12 +361,12 @@ class HttpLoginIT {
         try {
             do {
                 streams.add(reader.events(path));
-            } while (streams.get(streams.size() - 1).statusCode() == 200);
-            assertThat(streams.get(streams.size() - 1).statusCode()).isEqualTo(503);
+            } while (streams.getLast().statusCode() == 200);
+            assertThat(streams.getLast().statusCode()).isEqualTo(503);
 
             streams.add(admin.events(path));
 
-            assertThat(streams.get(streams.size() - 1).statusCode()).isEqualTo(200);
+            assertThat(streams.getLast().statusCode()).isEqualTo(200);
         } finally {
             streams.forEach(stream -> stream.body().close());
         }

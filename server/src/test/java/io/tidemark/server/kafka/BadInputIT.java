@@ -178,7 +178,7 @@ final class BadInputIT {
             try (RawClient client = client()) {
                 client.send(RawClient.withSize(ByteBuffer.wrap(bytes)));
                 // Ignore the result: a damaged request can still be valid, and then the connection stays open.
-                boolean unused = client.isClosedByServer();
+                var _ = client.isClosedByServer();
             }
         }
     }

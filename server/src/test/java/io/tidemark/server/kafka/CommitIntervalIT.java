@@ -99,7 +99,7 @@ final class CommitIntervalIT {
                 producer.flush();
                 first.get();
                 for (int i = 0; i < 10_000; i++) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>(TOPIC, "GET /index.html 200 ".repeat(5) + i),
                             (written, failure) -> acknowledged.addAndGet(failure == null ? 1 : 0));
                 }
@@ -151,7 +151,7 @@ final class CommitIntervalIT {
             AtomicInteger sent = new AtomicInteger();
 
             ConditionWaiter.holds("the producer reports a pause", () -> {
-                var unused = producer.send(new ProducerRecord<>(TOPIC, "v" + sent.incrementAndGet()));
+                var _ = producer.send(new ProducerRecord<>(TOPIC, "v" + sent.incrementAndGet()));
                 return producer.metrics().entrySet().stream()
                         .anyMatch(metric -> metric.getKey().name().equals("produce-throttle-time-max")
                                 && (double) metric.getValue().metricValue() > 0);

@@ -60,7 +60,7 @@ final class GroupsOnANewServerIT {
 
     private int nextPort;
 
-    private enum Change {
+    enum Change {
         RESTART,
         REPLACEMENT
     }

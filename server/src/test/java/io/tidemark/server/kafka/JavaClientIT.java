@@ -103,7 +103,7 @@ final class JavaClientIT {
         Map<String, Object> configs = Map.of("acks", acks, "enable.idempotence", acks.equals("all"));
         try (KafkaProducer<String, String> producer = server.producer(configs)) {
             for (int i = 0; i < 20; i++) {
-                Future<RecordMetadata> unused = producer.send(new ProducerRecord<>(topic, "value-" + i));
+                var _ = producer.send(new ProducerRecord<>(topic, "value-" + i));
             }
         }
         assertThat(read(topic, 20, Map.of())).hasSize(20);
@@ -237,7 +237,7 @@ final class JavaClientIT {
             for (int i = 0; i < 4; i++) {
                 producer.beginTransaction();
                 for (String topic : List.of("transactions", "transactions-too")) {
-                    Future<RecordMetadata> unused = producer.send(new ProducerRecord<>(topic, 0, "key", "value-" + i));
+                    var _ = producer.send(new ProducerRecord<>(topic, 0, "key", "value-" + i));
                 }
                 if (i % 2 == 0) {
                     producer.commitTransaction();
@@ -262,7 +262,7 @@ final class JavaClientIT {
             old.initTransactions();
             young.initTransactions();
             old.beginTransaction();
-            Future<RecordMetadata> unused = old.send(new ProducerRecord<>("fenced", "value"));
+            var _ = old.send(new ProducerRecord<>("fenced", "value"));
             assertThatThrownBy(old::commitTransaction).isInstanceOf(InvalidProducerEpochException.class);
         }
     }

@@ -204,7 +204,7 @@ final class PermissionCases {
     }
 
     List<Case> all() {
-        List<Case> unused = reads();
+        var _ = reads();
         addQueueChanges();
         addGroupChanges();
         addTransactionChanges();

@@ -77,7 +77,7 @@ class SecureClientsIT {
                 byte[] value = new byte[random.nextInt(i % 10 == 0 ? 1_000_000 : 40_000)];
                 random.nextBytes(value);
                 values.add(value);
-                Future<RecordMetadata> unused = producer.send(new ProducerRecord<>("large", value));
+                var _ = producer.send(new ProducerRecord<>("large", value));
             }
         }
         settings.put("max.partition.fetch.bytes", 16 << 20);

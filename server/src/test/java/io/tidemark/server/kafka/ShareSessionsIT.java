@@ -96,7 +96,7 @@ final class ShareSessionsIT {
 
     private RawShareConsumer connect() throws IOException {
         clients.add(new RawClient(server.port()));
-        return new RawShareConsumer(clients.get(clients.size() - 1), GROUP, topic);
+        return new RawShareConsumer(clients.getLast(), GROUP, topic);
     }
 
     private void append(int partition, int records) throws IOException {

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -81,7 +80,7 @@ final class SmallPoolsIT {
 
     private RawClient connect() throws IOException {
         clients.add(new RawClient(server.port()));
-        return clients.get(clients.size() - 1);
+        return clients.getLast();
     }
 
     private void create(String topic) {
@@ -257,9 +256,9 @@ final class SmallPoolsIT {
     void smallFetchIsAnsweredWhileStalledConsumersWantAllTheMemory() throws IOException {
         try (KafkaProducer<String, String> producer = server.producer(Map.of("linger.ms", 0))) {
             IntStream.range(0, 10).forEach(i -> {
-                Future<?> unused = producer.send(new ProducerRecord<>("big", "v".repeat(900_000)));
+                var _ = producer.send(new ProducerRecord<>("big", "v".repeat(900_000)));
             });
-            Future<?> unused = producer.send(new ProducerRecord<>("small", "v"));
+            var _ = producer.send(new ProducerRecord<>("small", "v"));
         }
         // The sockets take some responses. The later ones stay in the pool.
         for (int i = 0; i < 4; i++) {

@@ -228,7 +228,7 @@ final class StoreCallsIT {
                 RawClient consumer = new RawClient(server.port())) {
             try (KafkaProducer<String, String> producer = server.producer(Map.of("batch.size", 1))) {
                 for (int i = 0; i < 3 * batches; i++) {
-                    Future<?> unused = producer.send(new ProducerRecord<>("first", 0, "key", "x".repeat(1_000)));
+                    var _ = producer.send(new ProducerRecord<>("first", 0, "key", "x".repeat(1_000)));
                 }
                 for (int i = 0; i < 3; i++) {
                     producer.send(new ProducerRecord<>("second", 0, "key", "x".repeat(1_000)))

@@ -88,7 +88,7 @@ final class SegmentRewriter implements AutoCloseable {
     }
 
     private LogSegment finish() {
-        long lastOffset = segments.get(segments.size() - 1).lastOffset();
+        long lastOffset = segments.getLast().lastOffset();
         long newestObjectMs =
                 segments.stream().mapToLong(LogSegment::newestObjectMs).max().orElseThrow();
         if (writer.isPresent()) {

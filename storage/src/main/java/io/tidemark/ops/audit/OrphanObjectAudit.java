@@ -128,7 +128,7 @@ final class OrphanObjectAudit {
         String after = prefix;
         List<StoredObject> listed = objects.list(prefix, "", OBJECTS_PER_LIST);
         while (!listed.isEmpty()) {
-            String last = listed.get(listed.size() - 1).key();
+            String last = listed.getLast().key();
             Map<StoredObject, ObjectId> orphans = new LinkedHashMap<>();
             listed.forEach(object -> idIfOrphan(object.key()).ifPresent(id -> orphans.put(object, id)));
             if (!orphans.isEmpty()) {

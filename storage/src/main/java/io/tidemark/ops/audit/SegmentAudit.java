@@ -104,7 +104,7 @@ record SegmentAudit(
             ranges.add(new BlockRange(blocks.get(i), next.position(), next.baseOffset() - 1));
         }
         if (!blocks.isEmpty()) {
-            ranges.add(new BlockRange(blocks.get(blocks.size() - 1), segment.sizeBytes(), segment.lastOffset()));
+            ranges.add(new BlockRange(blocks.getLast(), segment.sizeBytes(), segment.lastOffset()));
         }
         return ranges;
     }

@@ -121,7 +121,7 @@ final class ObjectCopier {
     }
 
     private Optional<Bytes> part(StoredObject object, long position) {
-        int length = (int) Math.max(1, Math.min(PART_BYTES, object.sizeBytes() - position));
+        int length = Math.clamp(object.sizeBytes() - position, 1, PART_BYTES);
         return from.get(object.key(), position, length).filter(part -> part.size() == length);
     }
 

@@ -189,11 +189,10 @@ public final class LogRepair {
         List<BucketMark> marks = ownership.readAllMarks();
         Optional<String> id = TableIdItem.read(table);
         Optional<String> oldId = TableIdItem.read(oldTable);
-        if (marks.isEmpty()
-                || !oldId.equals(Optional.of(marks.get(marks.size() - 1).tableId()))) {
+        if (marks.isEmpty() || !oldId.equals(Optional.of(marks.getLast().tableId()))) {
             String owner = marks.isEmpty()
                     ? "no table"
-                    : "the table " + marks.get(marks.size() - 1).tableName();
+                    : "the table " + marks.getLast().tableName();
             throw new RepairException(
                     "the table of --from-table does not have the id in the bucket's mark, which names "
                             + owner + ". Give the table that owns the bucket, or a restore of its last second."

@@ -44,7 +44,7 @@ final class SegmentMender implements AutoCloseable {
      */
     LogSegment write(List<? extends SegmentOrPage> parts, OldLog old) {
         long from = Math.max(beginOffset, head.offsets().low());
-        long last = parts.get(parts.size() - 1).lastOffset();
+        long last = parts.getLast().lastOffset();
         LogWalk walk = new LogWalk(stores, plan.partition(), head);
         for (long next = from; next <= last; ) {
             Optional<LogWalk.Piece> piece =

@@ -59,7 +59,7 @@ public final class SegmentKeys {
             while (next < end) {
                 LogSegment segment = segments.next();
                 for (List<BatchByteRange> piece : BatchLoader.chunks(partition, List.of(segment), next)) {
-                    long pieceEnd = piece.get(piece.size() - 1).lastOffset() + 1;
+                    long pieceEnd = piece.getLast().lastOffset() + 1;
                     if (!add(loader, segment, piece)) {
                         isDamaged = next == from;
                         return isDamaged ? Math.min(end, pieceEnd) : next;

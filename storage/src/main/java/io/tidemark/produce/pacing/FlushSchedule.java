@@ -254,7 +254,7 @@ public final class FlushSchedule {
         long parts = Math.min(wantedParts, intervalMs);
         long inTickMs = Math.floorMod(timeMs, intervalMs);
         long part = inTickMs * parts / intervalMs + 1;
-        return timeMs + (part * intervalMs + parts - 1) / parts - inTickMs;
+        return timeMs + Math.ceilDiv(part * intervalMs, parts) - inTickMs;
     }
 
     private void joinEarlyFlush(long nowMs, long dueMs, Runnable makeDue) {

@@ -84,7 +84,7 @@ final class Backlog {
         int left = due.getOrDefault(partition, 0);
         List<Integer> sizes = new ArrayList<>();
         for (int free = freeThreads; free > 0 && left > 0 && sizes.size() < maxCalls; free--) {
-            int size = (int) Math.min(Math.min(batchSize, left), (all + free - 1) / free);
+            int size = (int) Math.min(Math.min(batchSize, left), Math.ceilDiv(all, free));
             sizes.add(size);
             left -= size;
             all -= size;

@@ -122,7 +122,7 @@ final class DynamoExpressions {
     }
 
     private String name(String name) {
-        return names.computeIfAbsent(name, unused -> "#" + names.size());
+        return names.computeIfAbsent(name, _ -> "#" + names.size());
     }
 
     private String number(long number) {
@@ -130,7 +130,7 @@ final class DynamoExpressions {
     }
 
     private String value(AttributeValue value) {
-        return values.computeIfAbsent(value, unused -> ":" + values.size());
+        return values.computeIfAbsent(value, _ -> ":" + values.size());
     }
 
     private static <T> Optional<Map<String, T>> inverted(Map<T, String> placeholders) {

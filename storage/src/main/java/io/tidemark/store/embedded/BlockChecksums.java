@@ -39,7 +39,7 @@ final class BlockChecksums {
     }
 
     private static int blocks(long bytes) {
-        return Math.toIntExact((bytes + BLOCK_BYTES - 1) / BLOCK_BYTES);
+        return Math.toIntExact(Math.ceilDiv(bytes, BLOCK_BYTES));
     }
 
     private static long crc(ByteBuffer bytes) {

@@ -108,7 +108,7 @@ public final class DirectoryRestore {
     private static void copy(Path from, Path to) throws IOException {
         Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
         // A backup can be read-only.
-        boolean unused = to.toFile().setWritable(true);
+        var _ = to.toFile().setWritable(true);
         if (Files.isDirectory(from)) {
             try (Stream<Path> entries = Files.list(from)) {
                 for (Path entry : entries.toList()) {

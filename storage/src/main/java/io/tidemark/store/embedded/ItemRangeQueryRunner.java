@@ -43,7 +43,7 @@ final class ItemRangeQueryRunner {
     }
 
     private static ItemQueryResult pageWithNext(List<ItemQueryResult.ItemWithKey> entries, ItemRangeQuery range) {
-        String last = entries.get(entries.size() - 1).key().sortKey();
+        String last = entries.getLast().key().sortKey();
         return new ItemQueryResult(entries, Optional.of(range.continuedAfter(last)));
     }
 }

@@ -164,6 +164,6 @@ public final class MeteredItemStore extends ForwardingItemStore {
     }
 
     private static long units(long bytes, int unitBytes) {
-        return Math.max(1, (bytes + unitBytes - 1) / unitBytes);
+        return Math.max(1, Math.ceilDiv(bytes, unitBytes));
     }
 }

@@ -108,7 +108,7 @@ public final class MeteredObjectStore extends ForwardingObjectStore {
 
         /** S3 charges a put for each part, and for the start and the end of an upload in parts. */
         private long puts() {
-            return sizeBytes <= PART_BYTES ? 1 : 2 + (sizeBytes + PART_BYTES - 1) / PART_BYTES;
+            return sizeBytes <= PART_BYTES ? 1 : 2 + Math.ceilDiv(sizeBytes, PART_BYTES);
         }
 
         @Override

@@ -87,6 +87,6 @@ final class ItemsByCauseTest {
     }
 
     private StoreUsageCounter part(CostCause cause) {
-        return parts.computeIfAbsent(cause, unused -> whole.newPart());
+        return parts.computeIfAbsent(cause, _ -> whole.newPart());
     }
 }

@@ -35,7 +35,7 @@ final class TransactionAuditTest {
     private static final ProducerEpoch ABORTING = transaction(4, 0);
 
     /** Where the batches are stored when the audit runs. */
-    private enum Stage {
+    enum Stage {
         TAIL,
         PAGE,
         SEGMENT

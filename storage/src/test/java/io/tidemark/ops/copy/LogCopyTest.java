@@ -384,7 +384,7 @@ final class LogCopyTest {
             assertThat(logOf(target)).as("after %s", counted.calls().get(at)).isEqualTo(beforeResume);
             assertThat(target.keys("")).as("after %s", counted.calls().get(at)).isEqualTo(objects);
             assertThat(deployment(StoreInterceptor.NONE).maintain(DUE).failed()).isEmpty();
-            if (at != reads.get(reads.size() - 1)) {
+            if (at != reads.getLast()) {
                 assertThat(failure).as("after %s", counted.calls().get(at)).isInstanceOf(CopyException.class);
             }
         }

@@ -228,7 +228,7 @@ final class LogSwitchTest {
         FaultInjector calls = new FaultInjector()
                 .lose(isItemWrite, write, FaultInjector.Loss.LATE)
                 .delayWith(call -> late.add(() -> {
-                    Object unused = call.get();
+                    var _ = call.get();
                 }));
         try {
             restored.switchFrom(Optional.of(old), calls);

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -170,7 +171,7 @@ final class ModelledProducer {
         }
 
         private ModelledCluster.Batch takeBatch(PartitionId partition, List<Records> taken) {
-            Deque<Records> queue = unsent.remove(partition);
+            Deque<Records> queue = Objects.requireNonNull(unsent.remove(partition));
             int count = 0;
             int bytes = 0;
             while (!queue.isEmpty() && (count == 0 || bytes + queue.getFirst().bytes() <= library.batchBytes())) {

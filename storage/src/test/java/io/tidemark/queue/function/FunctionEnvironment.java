@@ -103,7 +103,7 @@ final class FunctionEnvironment {
                 Runnable::run);
         this.time = new VirtualTime(log::passes);
         ItemStore faulty = new ForwardingItemStore(log.items(faults)) {
-            /** Keeps the half price of these reads. */
+            // Keeps the half price of these reads.
             @Override
             public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
                 return faults.intercept(

@@ -171,7 +171,7 @@ final class DeliverySimulation {
             letter.headers()
                     .forEach(header -> headers.put(
                             header.name(), header.value().orElseThrow().utf8()));
-            offsets.computeIfAbsent(Integer.valueOf(headers.get("tidemark-partition")), unused -> new HashSet<>())
+            offsets.computeIfAbsent(Integer.valueOf(headers.get("tidemark-partition")), _ -> new HashSet<>())
                     .add(Long.valueOf(headers.get("tidemark-offset")));
         }
         return offsets;

@@ -74,7 +74,7 @@ public final class FaultyProcess implements StoreInterceptor {
         int maxSkewMs = faultsOneIn == 0 ? 1 : MAX_SKEW_MS[random.nextInt(MAX_SKEW_MS.length)];
         clock = Clock.offset(env.clock(), Duration.ofMillis(random.nextInt(-maxSkewMs + 1, maxSkewMs)));
         ItemStore items = new ForwardingItemStore(env.items(this)) {
-            /** DynamoDB tells whole seconds. */
+            // DynamoDB tells whole seconds.
             @Override
             public Instant now(Clock processClock) {
                 return env.now().truncatedTo(ChronoUnit.SECONDS);
@@ -154,7 +154,7 @@ public final class FaultyProcess implements StoreInterceptor {
         hasCrashed |= random.nextInt(4) == 0;
         if (call.isWrite()) {
             applyNowLaterOrNever(() -> {
-                Object unused = action.get();
+                var _ = action.get();
             });
         }
         throw new StoreUnavailableException(call.isWrite() ? Effect.UNKNOWN : Effect.NONE, "no reply to " + call);

@@ -149,7 +149,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
         require(
                 requestedAtMs <= confirmedAtMs.getOrDefault(delivered, Long.MAX_VALUE),
                 "a record was delivered after its acceptance was confirmed");
-        Set<Integer> counts = deliveryCounts.computeIfAbsent(delivered, unused -> new HashSet<>());
+        Set<Integer> counts = deliveryCounts.computeIfAbsent(delivered, _ -> new HashSet<>());
         require(counts.add(deliveryCount), "two deliveries of a record have the same count");
         require(deliveryCount <= config.deliveryCountLimit(), "a record was delivered too often");
         count(deliveryCount == 1 ? "first delivery" : "later delivery");
@@ -159,7 +159,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
         Worker worker = worker(acknowledgement.lock().token());
         offsetsOf(acknowledgement)
                 .forEach(offset -> worker.asked
-                        .computeIfAbsent(offset, unused -> EnumSet.noneOf(Acknowledgement.Type.class))
+                        .computeIfAbsent(offset, _ -> EnumSet.noneOf(Acknowledgement.Type.class))
                         .add(acknowledgement.type()));
     }
 
@@ -186,7 +186,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
     }
 
     private Worker worker(LeaseToken token) {
-        return workers.computeIfAbsent(token, unused -> new Worker());
+        return workers.computeIfAbsent(token, _ -> new Worker());
     }
 
     @Override
@@ -273,7 +273,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
                                 new Delivery(
                                         new Position(partition, offset),
                                         now.mark().deliveries()),
-                                unused -> new ArrayList<>())
+                                _ -> new ArrayList<>())
                         .add(new Acquisition(lock, env.clock().millis(), writer));
             }
             require(was.containsKey(offset) || offset >= before.next(), "a finished offset came back");

@@ -115,7 +115,7 @@ final class QueueWorker implements Runnable {
     private List<Acknowledgement> decide(RecordLock lock, List<ReceivedRecord> records) {
         Map<Acknowledgement.Type, Set<Long>> offsets = new EnumMap<>(Acknowledgement.Type.class);
         records.forEach(record -> offsets.computeIfAbsent(
-                        QueueSimulation.verdict(valueOf(record), random), unused -> new HashSet<>())
+                        QueueSimulation.verdict(valueOf(record), random), _ -> new HashSet<>())
                 .add(record.offset()));
         if (offsets.size() == 1) {
             return List.of(new Acknowledgement(lock, offsets.keySet().iterator().next(), Optional.empty()));

@@ -74,7 +74,7 @@ final class Troubles {
                 crash.run();
             }
             if (kind == Kind.OUTAGE && call.isWrite() && random.nextBoolean()) {
-                Object unused = action.get();
+                var _ = action.get();
             }
         }
         if (is(Kind.OUTAGE)) {

@@ -178,7 +178,7 @@ public final class ActorScheduler {
                 late.stream().filter(request -> request.step <= upTo).toList();
         late.removeAll(due);
         for (DelayedRequest delayed : due) {
-            Object unused = delayed.request.get();
+            var _ = delayed.request.get();
         }
     }
 }

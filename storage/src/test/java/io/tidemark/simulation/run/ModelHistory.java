@@ -21,7 +21,7 @@ public final class ModelHistory<M> {
     }
 
     public M now() {
-        return states.get(states.size() - 1);
+        return states.getLast();
     }
 
     /**

@@ -90,7 +90,7 @@ final class ExpectedPartitionRecords {
     }
 
     private void take(BatchReferenceWithOffset batch, PartitionHead head) {
-        long next = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).lastOffset() + 1;
+        long next = entries.isEmpty() ? 0 : entries.getLast().lastOffset() + 1;
         assertThat(batch.baseOffset()).as("offsets have no gap").isEqualTo(next);
         if (batch.reference() instanceof BatchReference.Marker marker) {
             takeMarker(batch.baseOffset(), marker);

@@ -108,7 +108,7 @@ final class MaintenanceAndClockActor implements Runnable {
     }
 
     private void maintain(Duration ahead, MaintenanceRequest request) {
-        Optional<MaintenanceReport> unused = reportWithoutFaults(
+        Optional<MaintenanceReport> _ = reportWithoutFaults(
                 process.maintainAhead(ahead, maintenance -> attempt(() -> maintenance.run(request))));
     }
 

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -207,7 +208,8 @@ final class TransactionalProducer implements Runnable {
             answers = produce(unacknowledged);
             for (Map.Entry<Integer, ResultOrError<BatchAppendResult>> answer : answers.entrySet()) {
                 if (answer.getValue() instanceof ResultOrError.Success<BatchAppendResult> success) {
-                    SimulatedBatchBuilder.BatchWithValues sent = unacknowledged.remove(answer.getKey());
+                    SimulatedBatchBuilder.BatchWithValues sent =
+                            Objects.requireNonNull(unacknowledged.remove(answer.getKey()));
                     sent.acknowledged(
                             model.partition(answer.getKey()),
                             success.value().baseOffset(),

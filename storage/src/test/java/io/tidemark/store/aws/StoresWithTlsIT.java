@@ -208,8 +208,7 @@ public final class StoresWithTlsIT {
                                     .split("[: ]", 4)[2]))) {
                 client.getOutputStream()
                         .write(Bytes.utf8("HTTP/1.1 200 OK\r\n\r\n").toByteArray());
-                Future<Long> unused =
-                        threads.submit(() -> target.getInputStream().transferTo(client.getOutputStream()));
+                Future<Long> _ = threads.submit(() -> target.getInputStream().transferTo(client.getOutputStream()));
                 ByteArrayOutputStream sent = new ByteArrayOutputStream();
                 byte[] part = new byte[8192];
                 try {

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -117,10 +118,11 @@ final class SmallHeapSoakIT {
                         .get();
 
                 // The HTTP client keeps the connections of uploads that were answered in time.
-                double keptConnections = CLIENTS * atStart.remove("http_connections");
+                double keptConnections = CLIENTS * Objects.requireNonNull(atStart.remove("http_connections"));
                 ConditionWaiter.until(() -> usedBytes(url), used -> {
                     Map<String, Double> others = new HashMap<>(used);
-                    return others.remove("http_connections") <= keptConnections && others.equals(atStart);
+                    return Objects.requireNonNull(others.remove("http_connections")) <= keptConnections
+                            && others.equals(atStart);
                 });
                 assertAppends(port);
                 assertThat(get(url, RECORDS + "/partitions/0/records?offset=0&limit=1")

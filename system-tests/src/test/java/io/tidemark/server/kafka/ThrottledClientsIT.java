@@ -92,8 +92,9 @@ final class ThrottledClientsIT {
             assertThat(metrics.scrape().get(0).getDataPoints())
                     .as("who was throttled, once for each quota")
                     .extracting(point -> point.getLabels().get("client_id"))
-                    .containsExactlyInAnyOrderElementsOf(
-                            Stream.concat(LIMITED.stream(), LIMITED.stream()).toList());
+                    .containsExactlyInAnyOrderElementsOf(LIMITED.stream()
+                            .flatMap(each -> Stream.of(each, each))
+                            .toList());
         } finally {
             threads.shutdownNow();
         }

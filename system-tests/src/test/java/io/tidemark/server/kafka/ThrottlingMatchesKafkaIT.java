@@ -239,7 +239,7 @@ final class ThrottlingMatchesKafkaIT {
                     new StringSerializer());
             String value = "x".repeat(500_000);
             for (int i = 0; i < 24; i++) {
-                var unused = producer.send(new ProducerRecord<>(name, BULK, null, value));
+                var _ = producer.send(new ProducerRecord<>(name, BULK, null, value));
             }
             return producer;
         }

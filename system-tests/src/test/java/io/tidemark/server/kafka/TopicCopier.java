@@ -6,13 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
@@ -110,8 +108,7 @@ public final class TopicCopier implements AutoCloseable {
         try {
             producer.beginTransaction();
             records.forEach(record -> {
-                Future<RecordMetadata> unused =
-                        producer.send(new ProducerRecord<>(OUTPUT, record.partition(), record.key(), record.value()));
+                var _ = producer.send(new ProducerRecord<>(OUTPUT, record.partition(), record.key(), record.value()));
             });
             Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>(records.nextOffsets());
             producer.sendOffsetsToTransaction(next, consumer.groupMetadata());

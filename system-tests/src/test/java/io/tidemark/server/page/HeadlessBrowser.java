@@ -233,7 +233,7 @@ final class HeadlessBrowser implements AutoCloseable {
 
     /** Waits until a JavaScript expression is true. The page checks it every 20 ms. */
     void await(String condition) {
-        JsonNode unused = run("new Promise((resolve) => { const look = () => ((" + condition
+        var _ = run("new Promise((resolve) => { const look = () => ((" + condition
                 + ") ? resolve() : setTimeout(look, 20)); look(); })");
     }
 

@@ -168,7 +168,7 @@ public final class HttpTransport implements AutoCloseable {
         }
         // The timeout of a socket does not end a write to a server that has stopped reading.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
-        var unused = answered.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
+        var _ = answered.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
         isAbandoned.ifPresent(check -> cancelIf(check, request, answered));
         HttpClientContext context = HttpClientContext.create();
         try {

@@ -39,7 +39,7 @@ public final class DescribeTopicPartitionsApi {
         Optional<DescribeTopicPartitionsRequestData.Cursor> cursor = Optional.ofNullable(asked.cursor());
         String firstTopic =
                 cursor.map(DescribeTopicPartitionsRequestData.Cursor::topicName).orElse("");
-        int left = Math.max(1, Math.min(asked.responsePartitionLimit(), MAX_PARTITIONS));
+        int left = Math.clamp(asked.responsePartitionLimit(), 1, MAX_PARTITIONS);
         AuthorizedOperations operations = new AuthorizedOperations(source.permissions(), /* isAsked= */ true);
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
         List<Topic> all = asked.topics().isEmpty() ? source.responseSize().allTopics(topics) : List.of();

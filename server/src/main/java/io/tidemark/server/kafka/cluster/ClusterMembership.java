@@ -259,7 +259,7 @@ public final class ClusterMembership implements AutoCloseable {
             return alive;
         }
         return Stream.concat(alive.stream(), Stream.of(self))
-                .sorted(Comparator.comparing(Broker::id))
+                .sorted(Comparator.comparingInt(Broker::id))
                 .toList();
     }
 
@@ -297,7 +297,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     private static Broker choose(List<Broker> servers, int hash) {
         return servers.stream()
-                .max(Comparator.comparing(server -> mix(31 * hash + server.id())))
+                .max(Comparator.comparingInt(server -> mix(31 * hash + server.id())))
                 .orElseThrow();
     }
 

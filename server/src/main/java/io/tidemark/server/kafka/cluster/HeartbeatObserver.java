@@ -63,7 +63,7 @@ final class HeartbeatObserver {
         return byIncarnation.values().stream()
                 .filter(condition)
                 .map(Observed::server)
-                .sorted(Comparator.comparing(Server::nodeId))
+                .sorted(Comparator.comparingInt(Server::nodeId))
                 .toList();
     }
 }

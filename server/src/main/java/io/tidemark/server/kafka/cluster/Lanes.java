@@ -27,7 +27,7 @@ public record Lanes(int wanted) {
                 .filter(Matcher::find)
                 .map(found -> Integer.parseInt(found.group(1)))
                 .orElse(1);
-        return new Lanes(Math.max(1, Math.min(number, MAX)));
+        return new Lanes(Math.clamp(number, 1, MAX));
     }
 
     /** Returns how many lanes the client sees of this server. An IP address has only one spelling. */

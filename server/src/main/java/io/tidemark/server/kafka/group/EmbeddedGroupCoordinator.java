@@ -146,8 +146,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         for (CoordinatorPartitionState partition : leaderElection.loaded()) {
             for (String groupId : partition.memberMemory().emptyShareGroups()) {
                 // The coordinator refuses this if a member has joined since. After a failure, the next run tries again.
-                CompletableFuture<?> unused =
-                        coordinator.service().deleteGroups(null, List.of(groupId), BufferSupplier.NO_CACHING);
+                var _ = coordinator.service().deleteGroups(null, List.of(groupId), BufferSupplier.NO_CACHING);
             }
         }
     }
@@ -168,7 +167,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     private boolean runElection(Topic topic) {
-        RunningCoordinator unused = coordinator();
+        var _ = coordinator();
         leaderElection.balance(topic);
         hasTopic = true;
         return true;

@@ -56,7 +56,7 @@ final class MemberAdmission {
             Supplier<CompletableFuture<T>> call) {
         String pattern = Objects.requireNonNullElse(request.subscribedTopicRegex(), "");
         if (!pattern.isEmpty()) {
-            ClientPattern unused = ClientPattern.of(pattern);
+            var _ = ClientPattern.of(pattern);
         }
         GroupMember member = new GroupMember(request.groupId(), request.memberId(), Protocol.CONSUMER);
         Optional<GroupPart> wanted = Optional.empty();
@@ -196,7 +196,7 @@ final class MemberAdmission {
         memory.put(groupId, new PromisedId(memberId), part);
         CompletableFuture<Boolean> used = new CompletableFuture<>();
         promised.put(memberId, used);
-        CompletableFuture<?> unused = environment
+        CompletableFuture<?> _ = environment
                 .completeOnTimeout(used, false, Duration.ofMillis(request.sessionTimeoutMs()))
                 .thenRun(() -> {
                     promised.remove(memberId);

@@ -53,9 +53,9 @@ final class StoredGroupConfigs extends GroupConfigManager {
         }
         GroupId id = new GroupId(groupId);
         if (memberEpoch == 0 || groups.lastSeen(id).isEmpty()) {
-            Group unused = groups.fresh(id);
+            var _ = groups.fresh(id);
         } else {
-            Optional<Group> unused = tryRecent(id);
+            var _ = tryRecent(id);
         }
     }
 

@@ -207,7 +207,7 @@ final class ConnectionRequestQueue {
                 return next.done();
             });
         }
-        CompletableFuture<Void> unused = previous.thenRun(afterRequests);
+        var _ = previous.thenRun(afterRequests);
         started.clear();
         waiting.clear();
     }

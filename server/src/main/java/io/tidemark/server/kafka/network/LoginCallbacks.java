@@ -50,17 +50,16 @@ final class LoginCallbacks implements AuthenticateCallbackHandler {
     @Override
     public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
-            if (callback instanceof NameCallback user) {
-                name = Optional.of(user.getDefaultName());
-            } else if (callback instanceof PlainAuthenticateCallback plain) {
-                plain.authenticated(checkPassword(new String(plain.password())));
-            } else if (callback instanceof ScramCredentialCallback scram
-                    && !(scram instanceof DelegationTokenCredentialCallback)) {
-                findCredential().ifPresent(scram::scramCredential);
-            } else if (callback instanceof OAuthBearerValidatorCallback bearer) {
-                checkToken(bearer, security.tokens().orElseThrow());
-            } else {
-                throw new UnsupportedCallbackException(callback);
+            switch (callback) {
+                case NameCallback user -> name = Optional.of(user.getDefaultName());
+                case PlainAuthenticateCallback plain ->
+                    plain.authenticated(checkPassword(new String(plain.password())));
+                case ScramCredentialCallback scram
+                when !(scram instanceof DelegationTokenCredentialCallback) ->
+                    findCredential().ifPresent(scram::scramCredential);
+                case OAuthBearerValidatorCallback bearer ->
+                    checkToken(bearer, security.tokens().orElseThrow());
+                default -> throw new UnsupportedCallbackException(callback);
             }
         }
     }

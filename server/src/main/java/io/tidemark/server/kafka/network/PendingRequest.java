@@ -80,7 +80,7 @@ final class PendingRequest {
      * @param whenDone called on any thread when the response is ready or has failed
      */
     void start(RequestHandlerRegistry served, Runnable whenDone) {
-        CompletableFuture<WrittenAnswer> unused = handle(served)
+        CompletableFuture<WrittenAnswer> _ = handle(served)
                 .exceptionallyCompose(failure -> againInTurn(served, failure))
                 .thenApply(this::reserveMemory)
                 .exceptionally(this::error)
@@ -214,7 +214,7 @@ final class PendingRequest {
     /** Releases the request and response buffers as soon as the response is ready or has failed. */
     void release() {
         isReleased = true;
-        CompletableFuture<WrittenAnswer> unused = answer.whenComplete((written, failure) -> {
+        CompletableFuture<WrittenAnswer> _ = answer.whenComplete((written, failure) -> {
             try {
                 if (written != null) {
                     written.afterSend().run();

@@ -79,7 +79,7 @@ final class FetchRequestConverter {
 
     /** A negative limit counts as 0, here and for a partition, because a fetch reserves memory by its limits. */
     int maxBytes() {
-        return Math.max(0, Math.min(request.maxBytes(), MAX_ANSWER_BYTES));
+        return Math.clamp(request.maxBytes(), 0, MAX_ANSWER_BYTES);
     }
 
     int minBytes() {

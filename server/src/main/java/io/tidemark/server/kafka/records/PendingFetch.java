@@ -160,7 +160,7 @@ final class PendingFetch {
         // A fetch keeps no records in memory while it waits. It reads them again after the wait.
         reserved.release();
         Optional<List<FetchResult>> empty = sizeBytes(answers) == 0 ? Optional.of(answers) : Optional.empty();
-        CompletableFuture<?> unused = environment
+        CompletableFuture<?> _ = environment
                 .completeOnTimeout(watcher.nextChange(offsets(answers)), false, Duration.ofNanos(leftNanos))
                 .thenAcceptAsync(
                         isChanged -> {
@@ -174,7 +174,7 @@ final class PendingFetch {
     }
 
     private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
-        CompletableFuture<?> unused = CompletableFuture.completedFuture(answers)
+        CompletableFuture<?> _ = CompletableFuture.completedFuture(answers)
                 .thenCompose(all -> replyWithinQuota(all, reserved))
                 .whenComplete((made, failure) -> {
                     if (failure == null) {

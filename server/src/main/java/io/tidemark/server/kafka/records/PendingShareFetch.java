@@ -207,7 +207,7 @@ final class PendingShareFetch {
             services.workers().schedule(Duration.ofNanos(Math.min(leftNanos, RETRY_PAUSE.toNanos())), next);
             return;
         }
-        CompletableFuture<?> unused = services.environment()
+        CompletableFuture<?> _ = services.environment()
                 .completeOnTimeout(
                         queues.nextWork(wanted), false, Duration.ofNanos(Math.min(leftNanos, MAX_PAUSE.toNanos())))
                 .thenRunAsync(next, services.workers())

@@ -103,6 +103,6 @@ final class ShareSessions {
 
     /** Blocks. If the store fails, the locks expire instead. */
     void release(ShareSession removed) {
-        List<?> unused = queues.exchange(removed.end(nanoTime.getAsLong()), Duration.ZERO);
+        var _ = queues.exchange(removed.end(nanoTime.getAsLong()), Duration.ZERO);
     }
 }

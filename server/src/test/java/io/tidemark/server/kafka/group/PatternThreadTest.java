@@ -100,8 +100,7 @@ final class PatternThreadTest {
 
         mayMatch.complete(true);
         assertThat(small.join()).containsExactly("t0");
-        assertThatThrownBy(large.get(large.size() - 1)::join)
-                .hasCauseInstanceOf(CoordinatorLoadInProgressException.class);
+        assertThatThrownBy(large.getLast()::join).hasCauseInstanceOf(CoordinatorLoadInProgressException.class);
     }
 
     private CompletableFuture<List<String>> match(String pattern, int topics) {

@@ -43,7 +43,7 @@ final class FetchMemoryLimiterTest {
     @Test
     void bufferLargerThanItsReservationCountsFullyTowardTheLimitUntilReleased() {
         FetchMemoryLimiter.Reservation reserved = memory.reserve(1);
-        ByteBuffer unused = reserved.allocateForRead(2 * ANSWER_BYTES);
+        var _ = reserved.allocateForRead(2 * ANSWER_BYTES);
         reserved.fitToBuffers();
 
         FetchMemoryLimiter.Reservation next = memory.reserve(1);

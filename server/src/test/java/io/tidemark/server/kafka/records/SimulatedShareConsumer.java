@@ -207,7 +207,7 @@ final class SimulatedShareConsumer implements Runnable {
 
     /** One offset that the session does not hold must stop the acknowledgements of its partition. */
     private boolean rejectForeignOffset() {
-        Acquired own = held.get(held.size() - 1);
+        Acquired own = held.getLast();
         RecordLock lock = own.lock();
         long offset = lock.first() + 1;
         if (ofSession.stream()

@@ -48,8 +48,8 @@ public final class MemoryObjectStore implements ObjectStore {
             List<Bytes> found = new ArrayList<>();
             long begin = 0;
             for (Bytes piece : pieces) {
-                int from = (int) Math.max(0, Math.min(piece.size(), position - begin));
-                int to = (int) Math.max(0, Math.min(piece.size(), position + length - begin));
+                int from = Math.clamp(position - begin, 0, piece.size());
+                int to = Math.clamp(position + length - begin, 0, piece.size());
                 if (from < to) {
                     found.add(piece.slice(from, to - from));
                 }

@@ -48,7 +48,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     static {
         // Start the permanent timeout thread of CompletableFuture now. If it started during a test, Kafka would report
         // a thread leak.
-        CompletableFuture<?> unused = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
+        var _ = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
     }
 
     private static final Duration MAX_THREAD_END = Duration.ofSeconds(10);

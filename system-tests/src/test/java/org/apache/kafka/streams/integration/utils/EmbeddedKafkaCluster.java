@@ -56,7 +56,7 @@ public final class EmbeddedKafkaCluster {
         Tidemark other = started.process();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         schedule = Optional.of(timer);
-        ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
+        ScheduledFuture<?> _ = timer.scheduleWithFixedDelay(
                 () -> other.maintain(MaintenanceRequest.due(MAINTENANCE)),
                 MAINTENANCE.toMillis(),
                 MAINTENANCE.toMillis(),
