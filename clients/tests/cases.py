@@ -1681,36 +1681,39 @@ class Errors(Case):
 
 @only_on("server")
 class Proxies(Case):
-    def write_with(self, url, **variables):
+    def write_with(self, url, offset, variables):
         """Returns the targets that the proxy has seen. It leads each of them to the server."""
-        self.create()
         tunnel = Tunnel(URL, base64("ann:s3cret@"))
         self.addCleanup(tunnel.server_close)
         proxy = f"http://ann:s3cret%40@127.0.0.1:{tunnel.server_port}"
         driver = rig.Driver(self.language, {"HTTPS_PROXY": proxy, "HTTP_PROXY": proxy, "NO_PROXY": "", **variables})
         self.addCleanup(driver.kill)
         driver.begin({"do": "write", "url": url, "topic": self.topic, "record": {"value": None}})
-        self.assertEqual(driver.answer(), {"result": [0, 0]})
+        self.assertEqual(driver.answer(), {"result": [0, offset]})
         return tunnel.targets
 
+    def setups(self):
+        """Returns the variables for each way in which the manual lets a program follow HTTPS_PROXY."""
+        if self.language != "typescript":
+            return [{}]
+        # The client sends with node:https if it has TIDEMARK_CA, and otherwise with fetch.
+        with_fetch = {"NODE_EXTRA_CA_CERTS": os.environ["TIDEMARK_CA"], "TIDEMARK_CA": ""}
+        ways = [{"NODE_USE_ENV_PROXY": "1"}, {"NODE_OPTIONS": "--import=./examples/proxy.js"}]
+        return [way | trust for way in ways for trust in ({}, with_fetch)]
+
     def test_request_goes_through_the_proxy(self):
-        # In Node.js, the manual's line does it. That works only for fetch, which has its own variable for certificates.
-        node = {
-            "NODE_OPTIONS": "--import=./examples/proxy.js",
-            "NODE_EXTRA_CA_CERTS": os.environ["TIDEMARK_CA"],
-            "TIDEMARK_CA": "",
-        }
+        self.create()
+        for offset, variables in enumerate(self.setups()):
+            with self.subTest(**variables):
+                targets = self.write_with("https://tidemark.test/v3/clusters/local", offset, variables)
 
-        targets = self.write_with(
-            "https://tidemark.test/v3/clusters/local", **(node if self.language == "typescript" else {})
-        )
-
-        self.assertEqual(targets, ["tidemark.test:443"])
+                self.assertEqual(targets, ["tidemark.test:443"])
 
     def test_loopback_never_goes_through_the_proxy(self):
-        node = {"NODE_OPTIONS": "--import=./examples/proxy.js"} if self.language == "typescript" else {}
-
-        self.assertEqual(self.write_with(self.proxy.url, **node), [])
+        self.create()
+        for offset, variables in enumerate(self.setups()):
+            with self.subTest(**variables):
+                self.assertEqual(self.write_with(self.proxy.url, offset, variables), [])
 
 
 class Queues(Case):

@@ -109,7 +109,7 @@ def check_types():
     mypy += ["--strict", "--allow-untyped-defs", "--no-error-summary"]
     checks = {
         "python": [*mypy, *files("py")],
-        "typescript": ["npx", "tsc", "--strict", "--module", "nodenext", "--target", "es2022", *files("ts")],
+        "typescript": ["npx", "tsc", "--strict", "--module", "nodenext", "--types", "node", *files("ts")],
         "java": ["javac", "-J-XX:TieredStopAtLevel=1", "-cp", "lib/*", *files("java")],
     }
     for language in LANGUAGES:

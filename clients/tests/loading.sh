@@ -15,13 +15,11 @@ work='async function work({ Tidemark }, url) {
 expected='1152921504606846976 🍵 255'
 
 echo "$work; work(require('tidemark')).then(console.log);" >required.js
-# The second is how Node.js before 20.19 loads it.
-for option in --no-warnings --no-experimental-require-module; do
-    [ "$(node $option required.js)" = "$expected" ]
-done
+[ "$(node required.js)" = "$expected" ]
 echo 'import { Tidemark } from "tidemark"; export const name: string = new Tidemark().topic("t").name;' >typed.cts
-npx tsc --strict --noEmit --module node16 --target es2022 typed.cts
+npx tsc --strict --noEmit --module nodenext typed.cts
 
+# Jest cannot require an ES module without an experimental option of Node.js. The CommonJS build exists for it.
 cat >jest.test.js <<END
 $work
 const client = require("tidemark");
@@ -34,7 +32,7 @@ echo "import * as client from 'tidemark'; $work; globalThis.result = work(client
 npx esbuild page.mjs --bundle --platform=browser --log-level=warning --outfile=bundle.js
 # Like a browser or an edge runtime, this has no process and no Buffer.
 node -e '
-const web = { url: process.env.TIDEMARK_URL, fetch, crypto, performance, URL, AbortController, TextEncoder, TextDecoder, atob, btoa, setTimeout, clearTimeout };
+const web = { url: process.env.TIDEMARK_URL, fetch, crypto, performance, URL, AbortController, TextEncoder, TextDecoder, setTimeout, clearTimeout };
 vm.runInNewContext(fs.readFileSync("bundle.js", "utf8"), web);
 web.result.then(console.log);' | grep -qxF "$expected"
 
@@ -42,5 +40,6 @@ web.result.then(console.log);' | grep -qxF "$expected"
 echo 'module.exports = require("tidemark");' >helper.cjs
 echo 'import { Reject } from "tidemark"; import helper from "./helper.cjs"; console.log(Reject === helper.Reject);' >mixed.mjs
 npx esbuild mixed.mjs --bundle --platform=node --log-level=warning --outfile=mixed.cjs
+[ "$(node mixed.mjs)" = true ]
 [ "$(node mixed.cjs)" = true ]
 echo "libraries: the TypeScript client loads with require, in Jest, and in a bundle"

@@ -40,36 +40,22 @@ export function toBase64(data: string | Uint8Array): string {
   if (hasBuffer) {
     return Buffer.from(data).toString("base64");
   }
-  return btoa(Array.from(typeof data === "string" ? utf8(data) : data, (byte) => String.fromCharCode(byte)).join(""));
+  return (typeof data === "string" ? utf8(data) : data).toBase64();
 }
 
 export const fromBase64 = (text: string): Uint8Array =>
-  hasBuffer ? new Uint8Array(Buffer.from(text, "base64")) : Uint8Array.from(atob(text), (each) => each.charCodeAt(0));
+  hasBuffer ? new Uint8Array(Buffer.from(text, "base64")) : Uint8Array.fromBase64(text);
 
 /** `randomUUID` needs HTTPS in a browser. It also has a cache, which the copies that resume from a snapshot would share. */
 export const randomText = (): string => crypto.getRandomValues(new Uint32Array(4)).join("-");
 
-/** Stands before the digits of a bigint while that is a string. No user's text has it. */
-const newMark = (): string => `${randomText()}:`;
-
 export const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice("[object ".length, -1);
-
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-
-/** A number as it was written. */
-class Digits {
-  constructor(readonly text: string) {}
-}
 
 /** Works like JSON.stringify, but writes a bigint, and refuses what would turn into null or nothing. */
 export function toJson(data: unknown): string {
-  let mark: string | undefined;
   const json = JSON.stringify(data, function (this: Record<string, unknown>, name, value: unknown) {
     if (value === null && kindOf(this[name]) === "Date") {
       throw new TypeError("JSON has no invalid Date.");
-    }
-    if (value instanceof Digits) {
-      return `${(mark ??= newMark())}${value.text}`;
     }
     if (typeof value === "number" && !Number.isFinite(value)) {
       throw new TypeError(`JSON has no ${value}.`);
@@ -77,22 +63,23 @@ export function toJson(data: unknown): string {
     if (typeof value === "object" && value && !Array.isArray(value) && kindOf(value) !== "Object") {
       throw new TypeError(`JSON has no ${kindOf(value)}. Give plain objects and arrays.`);
     }
-    return typeof value === "bigint" ? `${(mark ??= newMark())}${value}` : value;
+    return typeof value === "bigint" ? JSON.rawJSON(String(value)) : value;
   }) as string | undefined;
   if (json === undefined) {
     throw new TypeError(`JSON has no ${typeof data}. For a tombstone, give null.`);
   }
-  return mark ? json.replace(new RegExp(`"${mark}([^"]+)"`, "g"), "$1") : json;
+  return json;
 }
 
 /** Works like JSON.parse, but a whole number above 2^53 becomes a bigint. */
 export function fromJson(text: string): unknown {
+  // A reviver is slow, and most texts have no such number.
   if (!/(?:^|[\s:,[-])\d{16}/.test(text)) {
     return JSON.parse(text);
   }
-  // Marks would make some invalid texts valid.
-  JSON.parse(text);
-  return parseMarked(text, (token) => /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)), BigInt);
+  return JSON.parse(text, (_, value: unknown, { source = "" }) =>
+    /^-?\d{16,}$/.test(source) && !Number.isSafeInteger(value) ? BigInt(source) : value,
+  );
 }
 
 /** The pattern spares most texts the parser. */
@@ -108,16 +95,14 @@ export function isJson(text: string): boolean {
 
 /** Parses valid JSON so that `toJson` writes each number as it stands there. */
 export const parseExactly = (text: string): unknown =>
-  parseMarked(
-    text,
-    (token) => token[0] !== '"' && String(Number(token)) !== token,
-    (token) => new Digits(token),
+  JSON.parse(text, (_, value: unknown, { source = "" }) =>
+    typeof value === "number" && String(value) !== source ? JSON.rawJSON(source) : value,
   );
 
 /** Gives each number that is unchanged the digits that it has in `exact`, which `parseExactly` has made. */
 export function withDigits(value: unknown, exact: unknown): unknown {
-  if (exact instanceof Digits) {
-    return value === Number(exact.text) ? exact : value;
+  if (JSON.isRawJSON(exact)) {
+    return value === Number(exact.rawJSON) ? exact : value;
   }
   if (Array.isArray(value) && Array.isArray(exact)) {
     return value.map((each, i) => withDigits(each, exact[i]));
@@ -128,14 +113,6 @@ export function withDigits(value: unknown, exact: unknown): unknown {
   const fields = Object.entries(value as object);
   return Object.fromEntries(
     fields.map(([name, each]) => [name, withDigits(each, (exact as Record<string, unknown>)[name])]),
-  );
-}
-
-function parseMarked(text: string, isSpecial: (token: string) => boolean, make: (token: string) => unknown): unknown {
-  const mark = newMark();
-  const marked = text.replace(STRING_OR_NUMBER, (token) => (isSpecial(token) ? `"${mark}${token}"` : token));
-  return JSON.parse(marked, (_, value: unknown) =>
-    typeof value === "string" && value.startsWith(mark) ? make(value.slice(mark.length)) : value,
   );
 }
 

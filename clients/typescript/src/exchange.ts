@@ -1,6 +1,5 @@
 /** Sends one request once, and follows no redirect. */
 
-import type * as Files from "node:fs/promises";
 import type * as Https from "node:https";
 import { THIS_MACHINE, variable } from "./login.js";
 
@@ -50,17 +49,14 @@ const withFetch: Exchange = async (url, request) => {
   };
 };
 
-/** A bundler for browsers must not see the name. */
-const builtIn = async <T>(name: string): Promise<T> =>
-  (process.getBuiltinModule?.(name) ?? (await import(/* webpackIgnore: true */ /* @vite-ignore */ name))) as T;
-
 /** Does what `fetch` has no option for: it trusts only the certificates in a file, or avoids each proxy. */
 function withNode(caFile: string | undefined, isDirect: boolean): Exchange {
   let ca: Buffer | undefined;
   let agent: Https.Agent | undefined;
   return async (url, { body, ...options }) => {
-    const { request, Agent } = await builtIn<typeof Https>(`node:${new URL(url).protocol.slice(0, -1)}`);
-    ca ??= caFile ? await (await builtIn<typeof Files>("node:fs/promises")).readFile(caFile) : undefined;
+    // Unlike an import, getBuiltinModule does not trouble a bundler for browsers.
+    const { request, Agent } = process.getBuiltinModule(`node:${new URL(url).protocol.slice(0, -1)}`) as typeof Https;
+    ca ??= caFile ? await process.getBuiltinModule("node:fs/promises").readFile(caFile) : undefined;
     agent ??= isDirect ? new Agent({ keepAlive: true, timeout: IDLE_MS }) : undefined;
     return new Promise((resolve, reject) => {
       request(url, { ...options, ca, agent }, (response) => {
