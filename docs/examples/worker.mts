@@ -1,4 +1,4 @@
-// A worker of a queue. usage: tsx worker.mts QUEUE_URL [--sign]
+// A worker of a queue. usage: node worker.mts QUEUE_URL [--sign]
 import { setTimeout as sleep } from "node:timers/promises";
 import { AwsClient } from "aws4fetch";
 

@@ -1,6 +1,6 @@
 """Runs both workers of docs/reference/delivery.md on one queue, behind a gateway that fails two of three requests.
 
-usage: workers.py URL DIRECTORY     the directory has tsx and aws4fetch in its node_modules
+usage: workers.py URL DIRECTORY     the directory has aws4fetch in its node_modules
 """
 
 import collections
@@ -62,7 +62,7 @@ url = f"http://127.0.0.1:{gateway.server_port}{QUEUE}"
 shutil.copy("docs/examples/worker.mts", directory)
 workers = [
     subprocess.Popen([sys.executable, "-B", "docs/examples/worker.py", url], stdout=subprocess.PIPE),
-    subprocess.Popen(["node", "--import", "tsx", "worker.mts", url], stdout=subprocess.PIPE, cwd=directory),
+    subprocess.Popen(["node", "worker.mts", url], stdout=subprocess.PIPE, cwd=directory),
 ]
 try:
     while (status := json.loads(call("GET", QUEUE)))["lag"]:
