@@ -39,6 +39,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Tidemark. All modules and scripts take it from here. -->
     <revision>0.12.0</revision>
+    <!-- By itself, Failsafe would ignore -DskipTests. -->
+    <skipITs>${skipTests}</skipITs>
+    <skipTests>false</skipTests>
     <!-- Maven prints two lines for each test class only if tests are chosen by name, tag or profile. -->
     <test.classes.hidden>true</test.classes.hidden>
     <!-- Each JVM loads and compiles the same classes again. That pays only for tests that are long, or that often wait. -->

@@ -4,6 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")"
 init=()
+TIDEMARK_TF_PLUGIN_DIR=${TIDEMARK_TF_PLUGIN_DIR:-$(../.ci/install --provider oldest)}
 # shellcheck source=/dev/null
 . ./offline.sh
 

@@ -3,7 +3,8 @@
 #
 # usage: infra/check.sh [--full]     without --full, it plans only the example "complete", and skips variables.tftest.hcl
 #
-# It needs terraform and python3. offline.sh finds the AWS provider.
+# It needs terraform and python3. Unless TIDEMARK_TF_PLUGIN_DIR is set, it gets the oldest AWS provider that the module
+# allows from conda-forge.
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -20,6 +21,7 @@ for tool in terraform python3; do
     fi
 done
 
+TIDEMARK_TF_PLUGIN_DIR=${TIDEMARK_TF_PLUGIN_DIR:-$(../.ci/install --provider oldest)}
 . ./offline.sh
 # Each test loads the large schema of the AWS provider. With fewer garbage collections, that takes a fifth less time.
 export GOGC=${GOGC:-400}

@@ -1,12 +1,12 @@
 # Sets the array init to the arguments of terraform init.
 #
 # If the AWS provider is on the disk, terraform does not use the registry. TIDEMARK_TF_PLUGIN_DIR is the directory that
-# contains registry.terraform.io. Without it, this script searches the usual directories.
+# contains registry.terraform.io. Without it, this script searches the usual directories for version 6.20 or later.
 plugins=${TIDEMARK_TF_PLUGIN_DIR:-}
 for folder in "$HOME/.terraform.d/plugins" /usr/local/share/terraform/plugins /usr/share/terraform/plugins /opt/*; do
-    if [ -z "$plugins" ] && [ -d "$folder/registry.terraform.io/hashicorp/aws" ]; then
-        plugins=$folder
-    fi
+    for provider in "$folder"/registry.terraform.io/hashicorp/aws/6.[2-9][0-9]*; do
+        [ -n "$plugins" ] || [ ! -d "$provider" ] || plugins=$folder
+    done
 done
 
 init=(init -backend=false -input=false)

@@ -62,9 +62,7 @@ record ServerTrust(Optional<Path> authorities) {
         } else if (!pem.contains(BEGIN)) {
             return "has no certificate. Each begins with the line " + BEGIN + ".";
         }
-        return pem.lines().anyMatch(line -> line.contains(BEGIN) && !line.equals(BEGIN))
-                ? "is indented, or has lost its line ends. " + BEGIN + " must be a line of its own."
-                : "has a certificate that is cut off or damaged, or other text after it.";
+        return "has a certificate that is cut off or damaged, or other text after it.";
     }
 
     /** Returns what went wrong in a handshake, and what to do. */

@@ -174,12 +174,18 @@ class CommandLoginIT {
 
         Files.writeString(file, certificate + Files.readString(directory.resolve("ca.key")));
         assertFails("has a private key", "TIDEMARK_CA", file.toString());
-        Files.writeString(file, certificate.indent(2));
-        assertFails("is indented, or has lost its line ends", "TIDEMARK_CA", file.toString());
-        Files.writeString(file, certificate.replace('\n', ' '));
-        assertFails("is indented, or has lost its line ends", "TIDEMARK_CA", file.toString());
         Files.writeString(file, certificate.substring(0, 200));
         assertFails("is cut off or damaged", "TIDEMARK_CA", file.toString());
+    }
+
+    @Test
+    void authorityThatIsIndentedOrOnOneLineIsTrusted(@TempDir Path directory) throws IOException {
+        String certificate = Files.readString(Path.of(ca));
+
+        for (String saved : List.of(certificate.indent(2), certificate.replace('\n', ' '))) {
+            Path file = Files.writeString(directory.resolve("saved.pem"), saved);
+            assertThat(connect("TIDEMARK_CA", file.toString()).list("/topics")).hasSize(2);
+        }
     }
 
     @Test
