@@ -147,6 +147,32 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- An unchanged package would keep its time, and the system tests would take it for an old build. -->
+            <id>earlier-package</id>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.basedir}/../server/target</directory>
+                  <includes>
+                    <include>tidemark-${project.version}.tar.gz</include>
+                  </includes>
+                </fileset>
+              </filesets>
+              <skip>${assembly.skipAssembly}</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
