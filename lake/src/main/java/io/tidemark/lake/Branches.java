@@ -127,35 +127,27 @@ final class Branches {
         if (depth > DerivedColumns.MAX_DEPTH) {
             return "json";
         }
-        if (shape instanceof Shape.ListOf list) {
-            return "list_" + labelOf(list.element().get(), depth + 1);
-        }
-        if (shape instanceof Shape.MapOf map) {
-            return "map_" + labelOf(map.value().get(), depth + 1);
-        }
-        if (shape instanceof Shape.Encoded encoded) {
-            return labelOf(encoded.raw(), depth);
-        }
-        if (shape instanceof Shape.Converted converted) {
-            return labelOf(converted.result(), depth);
-        }
-        if (shape instanceof Shape.Decimal decimal) {
-            return "decimal_" + decimal.scale();
-        }
-        if (shape instanceof Shape.Scalar scalar) {
-            return switch (scalar) {
-                case BOOLEAN -> "boolean";
-                case LONG -> "long";
-                case DOUBLE -> "double";
-                case STRING -> "string";
-                case LATIN1_BYTES, BASE64_BYTES -> "binary";
-                case DATE, DATE_STRING -> "date";
-                case TIME -> "time";
-                case TIMESTAMP, TIMESTAMP_STRING -> "timestamp";
-                case LOCAL_TIMESTAMP -> "local_timestamp";
-                case JSON -> "json";
-            };
-        }
-        return shape instanceof Shape.Choice ? "union" : "struct";
+        return switch (shape) {
+            case Shape.ListOf list -> "list_" + labelOf(list.element().get(), depth + 1);
+            case Shape.MapOf map -> "map_" + labelOf(map.value().get(), depth + 1);
+            case Shape.Encoded encoded -> labelOf(encoded.raw(), depth);
+            case Shape.Converted converted -> labelOf(converted.result(), depth);
+            case Shape.Decimal decimal -> "decimal_" + decimal.scale();
+            case Shape.Choice _ -> "union";
+            case Shape.Struct _ -> "struct";
+            case Shape.Scalar scalar ->
+                switch (scalar) {
+                    case BOOLEAN -> "boolean";
+                    case LONG -> "long";
+                    case DOUBLE -> "double";
+                    case STRING -> "string";
+                    case LATIN1_BYTES, BASE64_BYTES -> "binary";
+                    case DATE, DATE_STRING -> "date";
+                    case TIME -> "time";
+                    case TIMESTAMP, TIMESTAMP_STRING -> "timestamp";
+                    case LOCAL_TIMESTAMP -> "local_timestamp";
+                    case JSON -> "json";
+                };
+        };
     }
 }

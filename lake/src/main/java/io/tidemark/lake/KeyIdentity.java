@@ -51,27 +51,25 @@ final class KeyIdentity {
     }
 
     private static JsonNode jsonOf(Type type, @Nullable Object value) {
-        if (value instanceof Row struct) {
-            return fieldsOf(type.asStructType(), struct, name -> true);
-        }
-        if (value instanceof List<?> list) {
-            ArrayNode elements = NODES.arrayNode();
-            list.forEach(element -> elements.add(jsonOf(type.asListType().elementType(), element)));
-            return elements;
-        }
-        if (value instanceof Map<?, ?> map) {
-            Map<String, JsonNode> sorted = new TreeMap<>();
-            map.forEach((key, entry) ->
-                    sorted.put((String) key, jsonOf(type.asMapType().valueType(), entry)));
-            return NODES.objectNode().setAll(sorted);
-        }
-        if (value instanceof ByteBuffer bytes) {
-            return NODES.binaryNode(Bytes.copyOf(bytes.duplicate()).toByteArray());
-        }
-        if (value instanceof Double number) {
+        return switch (value) {
+            case null -> NODES.nullNode();
+            case Row struct -> fieldsOf(type.asStructType(), struct, name -> true);
+            case List<?> list -> {
+                ArrayNode elements = NODES.arrayNode();
+                list.forEach(element -> elements.add(jsonOf(type.asListType().elementType(), element)));
+                yield elements;
+            }
+            case Map<?, ?> map -> {
+                Map<String, JsonNode> sorted = new TreeMap<>();
+                map.forEach((key, entry) ->
+                        sorted.put((String) key, jsonOf(type.asMapType().valueType(), entry)));
+                yield NODES.objectNode().setAll(sorted);
+            }
+            case ByteBuffer bytes ->
+                NODES.binaryNode(Bytes.copyOf(bytes.duplicate()).toByteArray());
             // Double.toString has other digits for some numbers since Java 19.
-            return NODES.textNode(NumberOutput.toString(number, /* useFastWriter= */ true));
-        }
-        return value == null ? NODES.nullNode() : NODES.textNode(value.toString());
+            case Double number -> NODES.textNode(NumberOutput.toString(number, /* useFastWriter= */ true));
+            default -> NODES.textNode(value.toString());
+        };
     }
 }

@@ -160,21 +160,27 @@ final class LogCopier {
 
     private void take(int partition, FetchResult result, DroppedOffsets dropped, ParquetFile file) {
         long from = next.get(partition);
-        if (result instanceof FetchedBatches fetched) {
-            next.set(partition, write(partition, from, fetched, file));
-            countCompacted(partition, from, fetched.batches(), dropped);
-        } else if (result instanceof FetchResult.OutOfRange range) {
-            if (from >= range.logStartOffset()) {
-                throw unreadable(partition, range.details());
+        switch (result) {
+            case FetchedBatches fetched -> {
+                next.set(partition, write(partition, from, fetched, file));
+                countCompacted(partition, from, fetched.batches(), dropped);
             }
-            note(new Gap(partition, from, range.logStartOffset(), dropped.keptBetween(from, range.logStartOffset())));
-            next.set(partition, range.logStartOffset());
-        } else {
-            if (batchBytes == 0) {
-                throw unreadable(partition, ((FetchResult.FailedFetch) result).details());
+            case FetchResult.OutOfRange range -> {
+                if (from >= range.logStartOffset()) {
+                    throw unreadable(partition, range.details());
+                }
+                note(new Gap(
+                        partition, from, range.logStartOffset(), dropped.keptBetween(from, range.logStartOffset())));
+                next.set(partition, range.logStartOffset());
             }
-            // Keep the rows so far. Otherwise a damaged batch, or a store that throttles each run, would keep them out.
-            hasStoreFailed = true;
+            case FetchResult.FailedFetch failed -> {
+                if (batchBytes == 0) {
+                    throw unreadable(partition, failed.details());
+                }
+                // Keep the rows so far. Otherwise a damaged batch, or a store that throttles each run, would keep them
+                // out.
+                hasStoreFailed = true;
+            }
         }
     }
 

@@ -98,36 +98,33 @@ final class ShapeReader {
     private void follow(Route route, Row row, Input input) throws IOException {
         if (input.token() == JsonToken.VALUE_NULL) {
             valuesLeft--;
-        } else if (route instanceof Route.ToScalar to) {
-            set(row, to.cell(), readScalar(to, input), input);
-        } else if (route instanceof Route.ByField by) {
-            readFields(by, row, input);
-        } else if (route instanceof Route.ToStruct to) {
-            set(row, to.cell(), readStruct(to, input), input);
-        } else if (route instanceof Route.ToList to) {
-            set(row, to.cell(), readList(to.element(), input), input);
-        } else if (route instanceof Route.ToMap to) {
-            set(row, to.cell(), readMap(to.value(), input), input);
-        } else if (route instanceof Route.ToJsonText to) {
-            set(row, to.cell(), Optional.of(input.json()), input);
-        } else if (route instanceof Route.ToConverted to) {
-            set(
-                    row,
-                    to.cell(),
-                    to.convert().apply(input.json()).flatMap(text -> convert(to.cell(), to.result(), text)),
-                    input);
-        } else if (route instanceof Route.ByBranch by) {
-            readBranch(by, row, input);
-        } else if (route instanceof Route.Either either) {
-            readEither(either, row, keep(input));
-        } else if (route instanceof Route.Each each) {
-            Kept value = keep(input);
-            for (Route next : each.routes()) {
-                value.follow(next, row);
+            return;
+        }
+        switch (route) {
+            case Route.ToScalar to -> set(row, to.cell(), readScalar(to, input), input);
+            case Route.ByField by -> readFields(by, row, input);
+            case Route.ToStruct to -> set(row, to.cell(), readStruct(to, input), input);
+            case Route.ToList to -> set(row, to.cell(), readList(to.element(), input), input);
+            case Route.ToMap to -> set(row, to.cell(), readMap(to.value(), input), input);
+            case Route.ToJsonText to -> set(row, to.cell(), Optional.of(input.json()), input);
+            case Route.ToConverted to ->
+                set(
+                        row,
+                        to.cell(),
+                        to.convert().apply(input.json()).flatMap(text -> convert(to.cell(), to.result(), text)),
+                        input);
+            case Route.ByBranch by -> readBranch(by, row, input);
+            case Route.Either either -> readEither(either, row, keep(input));
+            case Route.Each each -> {
+                Kept value = keep(input);
+                for (Route next : each.routes()) {
+                    value.follow(next, row);
+                }
             }
-        } else {
-            input.parser().skipChildren();
-            misfit(((Route.Nowhere) route).note());
+            case Route.Nowhere nowhere -> {
+                input.parser().skipChildren();
+                misfit(nowhere.note());
+            }
         }
     }
 

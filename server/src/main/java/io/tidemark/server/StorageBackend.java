@@ -11,10 +11,11 @@ public sealed interface StorageBackend {
 
     /** Returns the table and the bucket; empty if the data is on this machine. */
     default Optional<AwsSettings> awsSettings() {
-        if (this instanceof Endpoint endpoint) {
-            return Optional.of(endpoint.settings());
-        }
-        return this instanceof Aws aws ? Optional.of(aws.settings()) : Optional.empty();
+        return switch (this) {
+            case Endpoint endpoint -> Optional.of(endpoint.settings());
+            case Aws aws -> Optional.of(aws.settings());
+            case Directory _, Memory _ -> Optional.empty();
+        };
     }
 
     /** The data is in a local directory. */

@@ -296,10 +296,10 @@ record PartitionDeliveryWorker(
                                     .replay()
                                     .map(replay -> replay.selection().conditions())
                                     .orElse(""));
-            if (filter instanceof ResultOrError.Failure<RecordFilter> refused) {
-                return tryLater(cursor, refused.details().message());
-            }
-            return deliver(name, cursor, ((ResultOrError.Success<RecordFilter>) filter).value());
+            return switch (filter) {
+                case ResultOrError.Failure(var refusal) -> tryLater(cursor, refusal.message());
+                case ResultOrError.Success(var compiled) -> deliver(name, cursor, compiled);
+            };
         }
 
         /** If the subscription was deleted, deletes the cursor and returns false. */
@@ -386,23 +386,23 @@ record PartitionDeliveryWorker(
         private boolean hasNeverHad(DeliveredRecord letter) {
             StoredRecord copy = letter.record();
             long offset = letter.sourceOffset();
-            FetchResult fetched = fetch(source, letter.source().partition(), offset, 1);
-            if (fetched instanceof FetchResult.FailedFetch failed) {
-                throw new RecordFilter.UndecidedException(
-                        "cannot read the records: " + failed.details().message());
-            }
-            if (!(fetched instanceof FetchedBatches found)) {
-                return offset > ((FetchResult.OutOfRange) fetched).highWatermark();
-            }
-            AtomicBoolean differs = new AtomicBoolean(offset >= found.lastStableOffset());
-            found.batches()
-                    .forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
-                        boolean isSame = record.timestampMs() == copy.timestampMs()
-                                && record.value().equals(copy.value());
-                        differs.set(record.offset() == offset && !isSame);
-                        return record.offset() < offset;
-                    }));
-            return differs.get();
+            return switch (fetch(source, letter.source().partition(), offset, 1)) {
+                case FetchResult.FailedFetch failed ->
+                    throw new RecordFilter.UndecidedException(
+                            "cannot read the records: " + failed.details().message());
+                case FetchResult.OutOfRange outOfRange -> offset > outOfRange.highWatermark();
+                case FetchedBatches found -> {
+                    AtomicBoolean differs = new AtomicBoolean(offset >= found.lastStableOffset());
+                    found.batches()
+                            .forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
+                                boolean isSame = record.timestampMs() == copy.timestampMs()
+                                        && record.value().equals(copy.value());
+                                differs.set(record.offset() == offset && !isSame);
+                                return record.offset() < offset;
+                            }));
+                    yield differs.get();
+                }
+            };
         }
 
         private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor, RecordsToDeliver next) {
@@ -585,16 +585,17 @@ record PartitionDeliveryWorker(
          *     wrote. Empty if the cursor was deleted.
          */
         private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
-            ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);
-            if (outcome instanceof ConditionalWriteResult.Applied<SubscriptionCursor> applied) {
-                counts.accept(new Totals(
-                        next.totals().skipped() - expected.totals().skipped(),
-                        next.totals().deadLetters() - expected.totals().deadLetters()));
-                lastWritten = applied.item().revision();
-                settingsRevision = expected.revision() == settingsRevision ? lastWritten : settingsRevision;
-                return Optional.of(applied.item());
-            }
-            return ((ConditionalWriteResult.ConditionFailed<SubscriptionCursor>) outcome).current();
+            return switch (subscriptions.replace(id, Optional.of(expected), next)) {
+                case ConditionalWriteResult.Applied<SubscriptionCursor> applied -> {
+                    counts.accept(new Totals(
+                            next.totals().skipped() - expected.totals().skipped(),
+                            next.totals().deadLetters() - expected.totals().deadLetters()));
+                    lastWritten = applied.item().revision();
+                    settingsRevision = expected.revision() == settingsRevision ? lastWritten : settingsRevision;
+                    yield Optional.of(applied.item());
+                }
+                case ConditionalWriteResult.ConditionFailed<SubscriptionCursor> failed -> failed.current();
+            };
         }
 
         private boolean isOwnWrite(Optional<SubscriptionCursor> cursor) {

@@ -268,10 +268,10 @@ public sealed interface BatchReference {
     }
 
     private static int kind(InObject reference) {
-        if (reference instanceof Run run) {
-            return run.hasSeveralBatches() ? 7 : 6;
-        }
-        return ((SingleBatch) reference).transactional() ? 1 : 0;
+        return switch (reference) {
+            case Run run -> run.hasSeveralBatches() ? 7 : 6;
+            case SingleBatch batch -> batch.transactional() ? 1 : 0;
+        };
     }
 
     private static BatchReference unpackNext(ByteBuffer buffer) {

@@ -119,10 +119,9 @@ public sealed interface Places {
 
     /** Adds the attributes for these places to the item of an entry. */
     static void encode(Places places, ItemBuilder item) {
-        if (places instanceof InSegment segment) {
-            segment.encode(item);
-        } else {
-            item.set(InPage.REFERENCES, ItemValue.of(BatchReference.packAll(((InPage) places).references())));
+        switch (places) {
+            case InSegment segment -> segment.encode(item);
+            case InPage page -> item.set(InPage.REFERENCES, ItemValue.of(BatchReference.packAll(page.references())));
         }
     }
 

@@ -168,9 +168,10 @@ public record TimeIndexEntry(
     }
 
     private long lastOffsetOf(Places known) {
-        return known instanceof Places.InPage page
-                ? offset + BatchReference.offsetCount(page.references()) - 1
-                : ((Places.InSegment) known).last().lastOffset();
+        return switch (known) {
+            case Places.InPage page -> offset + BatchReference.offsetCount(page.references()) - 1;
+            case Places.InSegment segment -> segment.last().lastOffset();
+        };
     }
 
     public Item encode() {

@@ -45,8 +45,8 @@ final class TransactionStateCodec {
                 item.set(BEFORE, ItemValue.of(prepare.transaction().toString()));
                 encodeOpen(item, prepare.startedAt(), prepare.partitions());
             }
-            default ->
-                item.set(BEFORE, ItemValue.of(((Complete) state).transaction().toString()));
+            case Complete complete ->
+                item.set(BEFORE, ItemValue.of(complete.transaction().toString()));
         }
     }
 

@@ -129,9 +129,10 @@ public final class PartitionFetcher {
     FetchResult fetch(FetchRequest request, FetchScope scope, IntFunction<ByteBuffer> buffers) {
         ResultOrError<ResolvedPartition> found =
                 PartitionErrorConverter.guard(request.partition(), () -> find(request));
-        return found instanceof ResultOrError.Success<ResolvedPartition> success
-                ? fetch(request, success.value(), scope, buffers)
-                : new FetchResult.FailedFetch(((ResultOrError.Failure<ResolvedPartition>) found).details());
+        return switch (found) {
+            case ResultOrError.Success(var partition) -> fetch(request, partition, scope, buffers);
+            case ResultOrError.Failure(var details) -> new FetchResult.FailedFetch(details);
+        };
     }
 
     FetchResult fetch(

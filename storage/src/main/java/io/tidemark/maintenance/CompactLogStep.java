@@ -29,20 +29,13 @@ final class CompactLogStep implements MaintenanceStep {
 
     @Override
     public MaintenanceStepResult run(MaintenanceStepInput job) {
-        CompactionOutcome outcome = compaction.run(inputOf(job));
-        if (outcome instanceof NotDue notDue) {
-            return new MaintenanceStepResult.Idle(notDue.next());
-        }
-        if (outcome instanceof CompactionOutcome.Held) {
-            return new MaintenanceStepResult.Held();
-        }
-        if (outcome instanceof Overtaken overtaken) {
-            return new MaintenanceStepResult.Skipped(overtaken.reason());
-        }
-        if (outcome instanceof Completed completed) {
-            return new MaintenanceStepResult.Done(completed.head(), completed.more());
-        }
-        return MaintenanceStepResult.Unfinished.INSTANCE;
+        return switch (compaction.run(inputOf(job))) {
+            case NotDue notDue -> new MaintenanceStepResult.Idle(notDue.next());
+            case CompactionOutcome.Held _ -> new MaintenanceStepResult.Held();
+            case Overtaken overtaken -> new MaintenanceStepResult.Skipped(overtaken.reason());
+            case Completed completed -> new MaintenanceStepResult.Done(completed.head(), completed.more());
+            case CompactionOutcome.TimeLimitReached _ -> MaintenanceStepResult.Unfinished.INSTANCE;
+        };
     }
 
     private static CompactionInput inputOf(MaintenanceStepInput job) {

@@ -3,8 +3,6 @@ package io.tidemark.maintenance;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.topic.TopicConfig;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -82,8 +80,8 @@ record JoinPlan(long maxBytes, long maxSpreadMs) {
 
     /** Returns the lowest offset at which a join with the part at {@code index}, or with a later one, can begin. */
     long reachOf(List<Part> parts, int index) {
-        List<Part> downwards = new ArrayList<>(parts.subList(Math.max(0, index + 1 - MAX_SEGMENTS), index + 1));
-        Collections.reverse(downwards);
+        List<Part> downwards =
+                parts.subList(Math.max(0, index + 1 - MAX_SEGMENTS), index + 1).reversed();
         int fitting = countFitting(downwards);
         return fitting == 0
                 ? parts.get(index).endOffset()

@@ -60,26 +60,28 @@ final class PartitionVisit {
 
     /** Records and reports the result of a step. Returns whether the step must run again. */
     boolean accept(MaintenanceStepName step, MaintenanceStepResult result) {
-        if (result instanceof MaintenanceStepResult.Done done) {
-            report.done(step);
-            job = job.with(done.head());
-            return done.more();
-        }
-        if (result instanceof MaintenanceStepResult.Held) {
-            report.heldForTable(queued.id());
-            // A table cannot write to the queue. So the partition gets the earliest entry after this run.
-            return accept(step, MaintenanceStepResult.idleUntil(job.now().plusMillis(1)));
-        }
-        if (result instanceof MaintenanceStepResult.Idle idle) {
-            idle.unmergedSince().ifPresent(report::unmergedSince);
-            next = Stream.of(next, idle.next()).flatMap(Optional::stream).min(Instant::compareTo);
-            return false;
-        }
-        if (result instanceof MaintenanceStepResult.Skipped skipped) {
-            report.failures().skipped(job, step, skipped.reason());
-            isPassOvertaken |= step == MaintenanceStepName.COMPACT || step == MaintenanceStepName.ERASE;
-        } else if (result instanceof MaintenanceStepResult.Failed failed) {
-            report(step, failed.cause());
+        switch (result) {
+            case MaintenanceStepResult.Done done -> {
+                report.done(step);
+                job = job.with(done.head());
+                return done.more();
+            }
+            case MaintenanceStepResult.Held _ -> {
+                report.heldForTable(queued.id());
+                // A table cannot write to the queue. So the partition gets the earliest entry after this run.
+                return accept(step, MaintenanceStepResult.idleUntil(job.now().plusMillis(1)));
+            }
+            case MaintenanceStepResult.Idle idle -> {
+                idle.unmergedSince().ifPresent(report::unmergedSince);
+                next = Stream.of(next, idle.next()).flatMap(Optional::stream).min(Instant::compareTo);
+                return false;
+            }
+            case MaintenanceStepResult.Skipped skipped -> {
+                report.failures().skipped(job, step, skipped.reason());
+                isPassOvertaken |= step == MaintenanceStepName.COMPACT || step == MaintenanceStepName.ERASE;
+            }
+            case MaintenanceStepResult.Failed failed -> report(step, failed.cause());
+            case MaintenanceStepResult.Unfinished _ -> {}
         }
         leaveUnfinished(step);
         return false;

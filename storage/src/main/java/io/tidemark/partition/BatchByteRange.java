@@ -65,7 +65,10 @@ public record BatchByteRange(
 
     /** Splits a segment into its blocks, or a page into its references. Returns them in offset order. */
     public static List<BatchByteRange> of(PartitionId partition, SegmentOrPage part) {
-        return part instanceof LogSegment segment ? of(partition, segment) : of((BatchReferencePage) part);
+        return switch (part) {
+            case LogSegment segment -> of(partition, segment);
+            case BatchReferencePage page -> of(partition, page);
+        };
     }
 
     private static List<BatchByteRange> of(BatchReferencePage page) {

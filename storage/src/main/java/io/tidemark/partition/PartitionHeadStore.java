@@ -263,9 +263,10 @@ public final class PartitionHeadStore {
         Moment requested = thisMoment();
         ConditionalWriteResult<Item> written = items.update(key, update);
         ConditionalWriteResult<Decoded> outcome = written.map(item -> decode(partition, key, item));
-        Optional<Decoded> head = outcome instanceof ConditionalWriteResult.Applied<Decoded> applied
-                ? Optional.of(applied.item())
-                : ((ConditionalWriteResult.ConditionFailed<Decoded>) outcome).current();
+        Optional<Decoded> head = switch (outcome) {
+            case ConditionalWriteResult.Applied(var item) -> Optional.of(item);
+            case ConditionalWriteResult.ConditionFailed(var current) -> current;
+        };
         Origin origin = written instanceof ConditionalWriteResult.Applied<Item> applied
                 ? Origin.ofUpdate(applied.item())
                 : Origin.READ;

@@ -127,9 +127,10 @@ public final class TimeStepIndex extends ForwardingItemStore {
     }
 
     private static Optional<PartitionHead> headOf(ItemKey key, ConditionalWriteResult<Item> result) {
-        Optional<Item> item = result instanceof ConditionalWriteResult.Applied<Item> applied
-                ? Optional.of(applied.item())
-                : ((ConditionalWriteResult.ConditionFailed<Item>) result).current();
+        Optional<Item> item = switch (result) {
+            case ConditionalWriteResult.Applied(var written) -> Optional.of(written);
+            case ConditionalWriteResult.ConditionFailed(var current) -> current;
+        };
         try {
             return item.map(found -> PartitionHead.decode(key, found));
         } catch (UnreadableItemException e) {

@@ -282,10 +282,12 @@ final class GroupCommitAppender {
                             partition,
                             plan.references().get(0),
                             before.offsets().high());
-            if (result instanceof UnknownAppendOutcomeChecker.Result.FoundInLog found) {
-                appended(plan, found.baseOffset(), found.head());
-            } else if (result instanceof UnknownAppendOutcomeChecker.Result.Unclear) {
-                sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
+            switch (result) {
+                case UnknownAppendOutcomeChecker.Result.FoundInLog found ->
+                    appended(plan, found.baseOffset(), found.head());
+                case UnknownAppendOutcomeChecker.Result.Unclear _ ->
+                    sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
+                case UnknownAppendOutcomeChecker.Result.NotAppended _ -> {}
             }
         }
 

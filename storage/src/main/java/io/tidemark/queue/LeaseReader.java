@@ -119,14 +119,12 @@ final class LeaseReader {
                 long from = next;
                 last = cache.find(partition, from).or(() -> last.filter(held -> held.contains(from)));
                 if (last.isEmpty()) {
-                    FetchResult result = fetch();
-                    if (result instanceof FetchResult.FailedFetch failed) {
-                        return Optional.of(failed.details());
-                    }
-                    if (result instanceof FetchedBatches fetched) {
-                        last = Optional.of(hold(fetched));
-                    } else {
-                        next = Math.max(next, ((FetchResult.OutOfRange) result).logStartOffset());
+                    switch (fetch()) {
+                        case FetchResult.FailedFetch failed -> {
+                            return Optional.of(failed.details());
+                        }
+                        case FetchedBatches fetched -> last = Optional.of(hold(fetched));
+                        case FetchResult.OutOfRange outOfRange -> next = Math.max(next, outOfRange.logStartOffset());
                     }
                 }
                 last.ifPresent(this::collect);

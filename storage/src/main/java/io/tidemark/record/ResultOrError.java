@@ -29,10 +29,10 @@ public sealed interface ResultOrError<T> {
 
     /** Chains another operation, like {@code flatMap}. An error is returned unchanged, without calling {@code next}. */
     default <R> ResultOrError<R> then(Function<T, ResultOrError<R>> next) {
-        if (this instanceof Success<T> success) {
-            return next.apply(success.value());
-        }
-        return new Failure<>(((Failure<T>) this).details());
+        return switch (this) {
+            case Success(var value) -> next.apply(value);
+            case Failure(var details) -> new Failure<>(details);
+        };
     }
 
     /** If this is a value, converts the value with {@code next}. If this is an error, returns the error. */
@@ -42,15 +42,18 @@ public sealed interface ResultOrError<T> {
 
     /** Returns the value, or what {@code other} makes of the error. */
     default T orElseGet(Function<KafkaErrorDetails, T> other) {
-        return this instanceof Success<T> success ? success.value() : other.apply(((Failure<T>) this).details());
+        return switch (this) {
+            case Success(var value) -> value;
+            case Failure(var details) -> other.apply(details);
+        };
     }
 
     /** Returns the value, or throws what {@code exception} makes of the error. */
     default T orElseThrow(Function<KafkaErrorDetails, RuntimeException> exception) {
-        if (this instanceof Failure<T> failure) {
-            throw exception.apply(failure.details());
-        }
-        return ((Success<T>) this).value();
+        return switch (this) {
+            case Success(var value) -> value;
+            case Failure(var details) -> throw exception.apply(details);
+        };
     }
 
     /** Returns the value; empty after any error. */

@@ -27,9 +27,9 @@ public sealed interface ConditionalWriteResult<T> {
 
     /** Returns a result of the same kind, with its item converted by {@code decode}. */
     default <R> ConditionalWriteResult<R> map(Function<T, R> decode) {
-        if (this instanceof Applied<T> applied) {
-            return new Applied<>(decode.apply(applied.item()));
-        }
-        return new ConditionFailed<>(((ConditionFailed<T>) this).current().map(decode));
+        return switch (this) {
+            case Applied(var item) -> new Applied<>(decode.apply(item));
+            case ConditionFailed(var current) -> new ConditionFailed<>(current.map(decode));
+        };
     }
 }

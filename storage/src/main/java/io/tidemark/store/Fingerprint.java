@@ -26,23 +26,26 @@ public final class Fingerprint {
     }
 
     private static void add(MessageDigest digest, ItemValue value) {
-        if (value instanceof ItemValue.Number number) {
-            digest.update(
-                    ByteBuffer.allocate(Long.BYTES).putLong(number.value()).array());
-        } else if (value instanceof ItemValue.Text text) {
-            add(digest, ItemValue.of(Bytes.utf8(text.value())));
-        } else if (value instanceof ItemValue.Blob blob) {
-            add(digest, ItemValue.of(blob.value().size()));
-            digest.update(blob.value().asByteBuffer());
-        } else if (value instanceof ItemValue.Sequence list) {
-            add(digest, ItemValue.of(list.values().size()));
-            list.values().forEach(element -> add(digest, element));
-        } else if (value instanceof ItemValue.Dictionary map) {
-            add(digest, ItemValue.of(map.entries().size()));
-            new TreeMap<>(map.entries()).forEach((name, element) -> {
-                add(digest, ItemValue.of(name));
-                add(digest, element);
-            });
+        switch (value) {
+            case ItemValue.Number number ->
+                digest.update(
+                        ByteBuffer.allocate(Long.BYTES).putLong(number.value()).array());
+            case ItemValue.Text text -> add(digest, ItemValue.of(Bytes.utf8(text.value())));
+            case ItemValue.Blob blob -> {
+                add(digest, ItemValue.of(blob.value().size()));
+                digest.update(blob.value().asByteBuffer());
+            }
+            case ItemValue.Sequence list -> {
+                add(digest, ItemValue.of(list.values().size()));
+                list.values().forEach(element -> add(digest, element));
+            }
+            case ItemValue.Dictionary map -> {
+                add(digest, ItemValue.of(map.entries().size()));
+                new TreeMap<>(map.entries()).forEach((name, element) -> {
+                    add(digest, ItemValue.of(name));
+                    add(digest, element);
+                });
+            }
         }
     }
 

@@ -38,21 +38,18 @@ public record Item(Map<String, ItemValue> attributes) {
     }
 
     private boolean meets(ItemCondition condition) {
-        if (condition instanceof ItemCondition.Absent absent) {
-            return valueAt(absent.path()).isEmpty();
-        }
-        if (condition instanceof ItemCondition.Equals equals) {
-            return valueAt(equals.path()).equals(Optional.of(equals.value()));
-        }
-        if (condition instanceof ItemCondition.AtMost atMost) {
-            return valueAt(atMost.path())
-                    .filter(value -> value instanceof ItemValue.Number number && number.value() <= atMost.value())
-                    .isPresent();
-        }
-        ItemCondition.ListShorterThan shorter = (ItemCondition.ListShorterThan) condition;
-        return valueAt(shorter.path())
-                .filter(value -> value instanceof ItemValue.Sequence list
-                        && list.values().size() < shorter.size())
-                .isPresent();
+        return switch (condition) {
+            case ItemCondition.Absent absent -> valueAt(absent.path()).isEmpty();
+            case ItemCondition.Equals equals -> valueAt(equals.path()).equals(Optional.of(equals.value()));
+            case ItemCondition.AtMost atMost ->
+                valueAt(atMost.path())
+                        .filter(value -> value instanceof ItemValue.Number number && number.value() <= atMost.value())
+                        .isPresent();
+            case ItemCondition.ListShorterThan shorter ->
+                valueAt(shorter.path())
+                        .filter(value -> value instanceof ItemValue.Sequence list
+                                && list.values().size() < shorter.size())
+                        .isPresent();
+        };
     }
 }

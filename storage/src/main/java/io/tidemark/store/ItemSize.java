@@ -68,26 +68,20 @@ public final class ItemSize {
     }
 
     private static long valueBytes(ItemValue value) {
-        if (value instanceof ItemValue.Number number) {
-            return numberBytes(number.value());
-        }
-        if (value instanceof ItemValue.Text text) {
-            return utf8Bytes(text.value());
-        }
-        if (value instanceof ItemValue.Blob blob) {
-            return blob.value().size();
-        }
-        if (value instanceof ItemValue.Sequence sequence) {
-            long bytes = COLLECTION_BYTES;
-            for (ItemValue element : sequence.values()) {
-                bytes += ELEMENT_BYTES + valueBytes(element);
+        return switch (value) {
+            case ItemValue.Number number -> numberBytes(number.value());
+            case ItemValue.Text text -> utf8Bytes(text.value());
+            case ItemValue.Blob blob -> blob.value().size();
+            case ItemValue.Sequence sequence -> {
+                long bytes = COLLECTION_BYTES;
+                for (ItemValue element : sequence.values()) {
+                    bytes += ELEMENT_BYTES + valueBytes(element);
+                }
+                yield bytes;
             }
-            return bytes;
-        }
-        ItemValue.Dictionary dictionary = (ItemValue.Dictionary) value;
-        return COLLECTION_BYTES
-                + (long) ELEMENT_BYTES * dictionary.entries().size()
-                + entriesBytes(dictionary.entries());
+            case ItemValue.Dictionary(var entries) ->
+                COLLECTION_BYTES + (long) ELEMENT_BYTES * entries.size() + entriesBytes(entries);
+        };
     }
 
     /**

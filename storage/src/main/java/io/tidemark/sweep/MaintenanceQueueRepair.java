@@ -86,10 +86,11 @@ final class MaintenanceQueueRepair {
             LOG.error("cannot read an entry of the maintenance queue, key={}", stored.key(), e);
             return;
         }
-        if (entry instanceof PartitionMaintenanceTask partition) {
-            queuedPartitions.merge(partition.partition(), partition.at(), BinaryOperator.minBy(Instant::compareTo));
-        } else if (entry instanceof TransactionMaintenanceTask transaction) {
-            queuedTransactions.merge(transaction.id(), transaction.at(), BinaryOperator.minBy(Instant::compareTo));
+        switch (entry) {
+            case PartitionMaintenanceTask partition ->
+                queuedPartitions.merge(partition.partition(), partition.at(), BinaryOperator.minBy(Instant::compareTo));
+            case TransactionMaintenanceTask transaction ->
+                queuedTransactions.merge(transaction.id(), transaction.at(), BinaryOperator.minBy(Instant::compareTo));
         }
     }
 

@@ -70,13 +70,12 @@ final class EndTransactionDecider {
     private record Ended(ProducerEpoch transaction, boolean committed) {}
 
     private static Optional<Ended> ended(TransactionState state) {
-        if (state instanceof TransactionState.Prepare prepare) {
-            return Optional.of(new Ended(prepare.transaction(), prepare.committed()));
-        }
-        if (state instanceof TransactionState.Complete complete) {
-            return Optional.of(new Ended(complete.transaction(), complete.committed()));
-        }
-        return Optional.empty();
+        return switch (state) {
+            case TransactionState.Prepare prepare -> Optional.of(new Ended(prepare.transaction(), prepare.committed()));
+            case TransactionState.Complete complete ->
+                Optional.of(new Ended(complete.transaction(), complete.committed()));
+            case TransactionState.Empty _, TransactionState.Ongoing _ -> Optional.empty();
+        };
     }
 
     /**

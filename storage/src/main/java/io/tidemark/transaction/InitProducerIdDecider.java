@@ -107,13 +107,11 @@ final class InitProducerIdDecider {
      * epoch was lost.
      */
     private static Optional<ProducerEpoch> previousEpoch(TransactionState state) {
-        if (state instanceof TransactionState.Empty empty) {
-            return empty.before();
-        }
-        if (state instanceof TransactionState.Complete complete) {
-            return Optional.of(complete.transaction());
-        }
-        return Optional.empty();
+        return switch (state) {
+            case TransactionState.Empty empty -> empty.before();
+            case TransactionState.Complete complete -> Optional.of(complete.transaction());
+            case TransactionState.Ongoing _, TransactionState.Prepare _ -> Optional.empty();
+        };
     }
 
     private static boolean isFrom(InitProducerIdParameters request, ProducerEpoch epoch) {

@@ -43,13 +43,11 @@ public record TransactionDescription(
     }
 
     static TransactionDescription of(TransactionItem item) {
-        if (item.state() instanceof TransactionState.Ongoing ongoing) {
-            return of(item, Optional.of(ongoing.startedAt()), ongoing.partitions());
-        }
-        if (item.state() instanceof TransactionState.Prepare prepare) {
-            return of(item, Optional.of(prepare.startedAt()), prepare.partitions());
-        }
-        return of(item, Optional.empty(), Set.of());
+        return switch (item.state()) {
+            case TransactionState.Ongoing ongoing -> of(item, Optional.of(ongoing.startedAt()), ongoing.partitions());
+            case TransactionState.Prepare prepare -> of(item, Optional.of(prepare.startedAt()), prepare.partitions());
+            case TransactionState.Empty _, TransactionState.Complete _ -> of(item, Optional.empty(), Set.of());
+        };
     }
 
     private static TransactionDescription of(

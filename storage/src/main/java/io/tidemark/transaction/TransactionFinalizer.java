@@ -69,12 +69,10 @@ final class TransactionFinalizer {
             return true;
         });
         LOG.debug("transaction ended, transactionalId={} partitions={}", item.id(), ended.size());
-        ConditionalWriteResult<TransactionItem> outcome =
-                store.replace(Optional.of(item), item.with(item.next(), prepare.complete()));
-        if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
-            return Optional.of(applied.item());
-        }
-        return ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
+        return switch (store.replace(Optional.of(item), item.with(item.next(), prepare.complete()))) {
+            case ConditionalWriteResult.Applied(var stored) -> Optional.of(stored);
+            case ConditionalWriteResult.ConditionFailed(var current) -> current;
+        };
     }
 
     private static ProducerAndTransactionNumber transactionOf(TransactionItem item) {

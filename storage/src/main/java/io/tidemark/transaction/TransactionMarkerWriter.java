@@ -182,20 +182,21 @@ public final class TransactionMarkerWriter {
         }
 
         private Step perform(Step step) {
-            if (step instanceof Step.WriteMarker write) {
-                return writeMarker(write.update());
-            }
-            if (step instanceof Step.CloseAborted closing) {
-                AbortedTransaction aborted = closing.aborted();
-                ItemKey key = AbortedTransaction.key(partition, aborted.markerOffset());
-                heads.items().put(key, aborted.encode(), List.of());
-                return updateHead(closing.close());
-            }
-            if (step instanceof Step.IncrementFencingCounter next) {
-                return updateHead(next.update());
-            }
-            tails.seal(partition, ((Step.SealTail) step).head());
-            return plan.begin();
+            return switch (step) {
+                case Step.WriteMarker write -> writeMarker(write.update());
+                case Step.CloseAborted closing -> {
+                    AbortedTransaction aborted = closing.aborted();
+                    ItemKey key = AbortedTransaction.key(partition, aborted.markerOffset());
+                    heads.items().put(key, aborted.encode(), List.of());
+                    yield updateHead(closing.close());
+                }
+                case Step.IncrementFencingCounter next -> updateHead(next.update());
+                case Step.SealTail seal -> {
+                    tails.seal(partition, seal.head());
+                    yield plan.begin();
+                }
+                case Step.NothingToDo _ -> step;
+            };
         }
 
         private Step writeMarker(ItemUpdate update) {

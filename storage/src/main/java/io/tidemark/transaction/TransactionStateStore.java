@@ -166,12 +166,11 @@ final class TransactionStateStore {
     private record QueryResults(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
 
     private static int heapBytes(TransactionItem item) {
-        int partitions = 0;
-        if (item.state() instanceof TransactionState.Ongoing ongoing) {
-            partitions = ongoing.partitions().size();
-        } else if (item.state() instanceof TransactionState.Prepare prepare) {
-            partitions = prepare.partitions().size();
-        }
+        int partitions = switch (item.state()) {
+            case TransactionState.Ongoing ongoing -> ongoing.partitions().size();
+            case TransactionState.Prepare prepare -> prepare.partitions().size();
+            case TransactionState.Empty _, TransactionState.Complete _ -> 0;
+        };
         return item.id().value().length() + (2 + partitions) * LruCache.SMALL_ENTRY_BYTES;
     }
 }

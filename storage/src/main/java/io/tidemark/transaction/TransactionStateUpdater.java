@@ -94,35 +94,42 @@ final class TransactionStateUpdater {
         }
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             TransactionCoordinatorDecision decision = rule.apply(item);
-            if (decision instanceof TransactionCoordinatorDecision.WriteState write) {
-                if (deadline.hasPassed(clock)) {
-                    return ResultOrError.failure(TOO_LATE);
-                }
-                ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
-                if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
-                    return ResultOrError.of(applied.item());
-                }
-                Optional<TransactionItem> current =
-                        ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
-                // The stored state has changed. Retry, unless the retry could change a later transaction:
-                // 1. The transaction ended or the epoch changed after this request read the store (not the cache).
-                // 2. The producer has begun a newer transaction with the same epoch.
-                if (hasMovedOn(item, current) && (isFresh || hasNewerTransactionInSameEpoch(item, current))) {
-                    return concurrent(id);
-                }
-                item = current;
-                isFresh = true;
-            } else if (!isFresh) {
+            if (!isFresh && !(decision instanceof TransactionCoordinatorDecision.WriteState)) {
                 item = store.read(id);
                 isFresh = true;
-            } else if (decision instanceof TransactionCoordinatorDecision.RejectRequest refused) {
-                return ResultOrError.failure(refused.details());
-            } else if (decision instanceof TransactionCoordinatorDecision.AlreadyDone done) {
-                return ResultOrError.of(done.item());
-            } else {
-                item = completion.tryToFinish(((TransactionCoordinatorDecision.FinishFirst) decision).item(), Set.of());
-                if (item.isEmpty()) {
-                    return concurrent(id);
+                continue;
+            }
+            switch (decision) {
+                case TransactionCoordinatorDecision.WriteState write -> {
+                    if (deadline.hasPassed(clock)) {
+                        return ResultOrError.failure(TOO_LATE);
+                    }
+                    ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
+                    if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
+                        return ResultOrError.of(applied.item());
+                    }
+                    Optional<TransactionItem> current =
+                            ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
+                    // The stored state has changed. Retry, unless the retry could change a later transaction:
+                    // 1. The transaction ended or the epoch changed after this request read the store (not the cache).
+                    // 2. The producer has begun a newer transaction with the same epoch.
+                    if (hasMovedOn(item, current) && (isFresh || hasNewerTransactionInSameEpoch(item, current))) {
+                        return concurrent(id);
+                    }
+                    item = current;
+                    isFresh = true;
+                }
+                case TransactionCoordinatorDecision.RejectRequest refused -> {
+                    return ResultOrError.failure(refused.details());
+                }
+                case TransactionCoordinatorDecision.AlreadyDone done -> {
+                    return ResultOrError.of(done.item());
+                }
+                case TransactionCoordinatorDecision.FinishFirst first -> {
+                    item = completion.tryToFinish(first.item(), Set.of());
+                    if (item.isEmpty()) {
+                        return concurrent(id);
+                    }
                 }
             }
         }

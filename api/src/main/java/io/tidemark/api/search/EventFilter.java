@@ -210,9 +210,10 @@ public final class EventFilter implements RecordFilter {
     private static long maxStepsPerByte(List<Field> conditions) {
         return 1
                 + conditions.stream()
-                        .mapToLong(field -> field instanceof Leaf leaf
-                                ? stepsToCompare(leaf, 1)
-                                : STEPS_PER_COMPARISON + maxStepsPerByte(((Nested) field).inner()))
+                        .mapToLong(field -> switch (field) {
+                            case Leaf leaf -> stepsToCompare(leaf, 1);
+                            case Nested nested -> STEPS_PER_COMPARISON + maxStepsPerByte(nested.inner());
+                        })
                         .sum();
     }
 

@@ -27,9 +27,10 @@ sealed interface FilterCondition {
 
     /** Returns whether this condition has the operator {@code compare}, at any depth. */
     default boolean compares() {
-        return fields().anyMatch(field -> field instanceof Leaf leaf
-                ? !leaf.comparisons().isEmpty()
-                : ((Nested) field).content().compares());
+        return fields().anyMatch(field -> switch (field) {
+            case Leaf leaf -> !leaf.comparisons().isEmpty();
+            case Nested nested -> nested.content().compares();
+        });
     }
 
     /** An object of a pattern. */

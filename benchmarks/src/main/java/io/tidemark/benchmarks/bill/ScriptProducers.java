@@ -2,6 +2,7 @@ package io.tidemark.benchmarks.bill;
 
 import io.tidemark.benchmarks.bill.Workload.Backlog;
 import io.tidemark.benchmarks.bill.Workload.Callers;
+import io.tidemark.benchmarks.bill.Workload.Commits;
 import io.tidemark.benchmarks.bill.Workload.Habit;
 import io.tidemark.benchmarks.bill.Workload.Library;
 import io.tidemark.benchmarks.bill.Workload.Lists;
@@ -75,17 +76,15 @@ final class ScriptProducers {
     }
 
     private static List<String> options(Habit habit) {
-        if (habit instanceof Paced paced) {
-            return List.of("--habit=steady", "--rate=" + paced.rate());
-        }
-        if (habit instanceof Callers callers) {
-            return List.of("--habit=callers", "--threads=" + callers.threads(), "--work-every=" + callers.workEvery());
-        }
-        if (habit instanceof Backlog backlog) {
-            return List.of(
-                    "--habit=backlog", "--codec=" + backlog.codec(), "--in-flight=" + backlog.requestsInFlight());
-        }
-        return List.of(habit instanceof Lists ? "--habit=lists" : "--habit=commits");
+        return switch (habit) {
+            case Paced paced -> List.of("--habit=steady", "--rate=" + paced.rate());
+            case Callers callers ->
+                List.of("--habit=callers", "--threads=" + callers.threads(), "--work-every=" + callers.workEvery());
+            case Backlog backlog ->
+                List.of("--habit=backlog", "--codec=" + backlog.codec(), "--in-flight=" + backlog.requestsInFlight());
+            case Lists _ -> List.of("--habit=lists");
+            case Commits _ -> List.of("--habit=commits");
+        };
     }
 
     private void count(String[] event) throws IOException {

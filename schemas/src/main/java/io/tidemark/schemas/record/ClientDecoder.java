@@ -15,10 +15,10 @@ public final class ClientDecoder {
 
     /** Returns the registry's path of the schema that a part names, such as {@code /schemas/ids/7}. */
     public static Optional<String> schemaPath(RecordPart part, NewRecord record) {
-        return tagged(part, record)
-                .map(data -> data.tag() instanceof SchemaTag.Id id
-                        ? "/schemas/ids/" + id.value()
-                        : "/schemas/guids/" + ((SchemaTag.Guid) data.tag()).value());
+        return tagged(part, record).map(data -> switch (data.tag()) {
+            case SchemaTag.Id id -> "/schemas/ids/" + id.value();
+            case SchemaTag.Guid guid -> "/schemas/guids/" + guid.value();
+        });
     }
 
     /** Returns the JSON that a read would show. It is empty if the part does not fit the schema. */

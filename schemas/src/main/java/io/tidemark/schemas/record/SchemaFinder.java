@@ -44,9 +44,10 @@ final class SchemaFinder {
 
     /** @throws io.tidemark.store.StoreUnavailableException if the store fails */
     Optional<RegisteredSchema> find(SchemaTag tag) {
-        Optional<RegisteredSchema> cached = tag instanceof SchemaTag.Id id
-                ? lookup.cached(id.value())
-                : lookup.cached(((SchemaTag.Guid) tag).value());
+        Optional<RegisteredSchema> cached = switch (tag) {
+            case SchemaTag.Id id -> lookup.cached(id.value());
+            case SchemaTag.Guid guid -> lookup.cached(guid.value());
+        };
         return cached.or(() -> Optional.ofNullable(loaded.get(tag)).map(SoftReference::get))
                 .or(() -> unreadable.contains(tag) ? Optional.empty() : load(tag));
     }
@@ -76,9 +77,10 @@ final class SchemaFinder {
         if (missing.contains(tag) || (tag instanceof SchemaTag.Id id && !mayExist(id.value()))) {
             return Optional.empty();
         }
-        Optional<Integer> id = tag instanceof SchemaTag.Guid guid
-                ? lookup.idOf(guid.value())
-                : Optional.of(((SchemaTag.Id) tag).value());
+        Optional<Integer> id = switch (tag) {
+            case SchemaTag.Id(var number) -> Optional.of(number);
+            case SchemaTag.Guid(var guid) -> lookup.idOf(guid);
+        };
         Optional<Integer> existing = id.filter(number -> lookup.stored(number).isPresent());
         CpuBudget.charge(existing.isPresent() ? READ_COST : VAIN_READ_COST);
         if (existing.isEmpty()) {

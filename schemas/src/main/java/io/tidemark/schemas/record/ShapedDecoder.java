@@ -118,9 +118,10 @@ public final class ShapedDecoder {
                 || (tag instanceof SchemaTag.Id id && (id.value() < 1 || id.value() > highestId))) {
             return Optional.empty();
         }
-        Optional<RegisteredSchema> found = tag instanceof SchemaTag.Id id
-                ? lookup.byId(id.value())
-                : lookup.byGuid(((SchemaTag.Guid) tag).value());
+        Optional<RegisteredSchema> found = switch (tag) {
+            case SchemaTag.Id id -> lookup.byId(id.value());
+            case SchemaTag.Guid guid -> lookup.byGuid(guid.value());
+        };
         found.ifPresent(schema -> loaded.put(tag, new SoftReference<>(schema)));
         if (found.isEmpty()) {
             misses.put(tag, true);

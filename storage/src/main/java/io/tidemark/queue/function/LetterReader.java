@@ -140,13 +140,12 @@ final class LetterReader {
                 Optional.empty());
         FetchResult result =
                 fetcher.fetch(request.wanting(batchSize), new ResolvedPartition(topic, topic.partition(0)));
-        if (result instanceof FetchResult.FailedFetch failed) {
-            return ResultOrError.failure(failed.details());
-        }
-        if (result instanceof FetchedBatches fetched) {
-            collect(fetched);
-        } else {
-            next = Math.max(next, ((FetchResult.OutOfRange) result).logStartOffset());
+        switch (result) {
+            case FetchResult.FailedFetch failed -> {
+                return ResultOrError.failure(failed.details());
+            }
+            case FetchedBatches fetched -> collect(fetched);
+            case FetchResult.OutOfRange outOfRange -> next = Math.max(next, outOfRange.logStartOffset());
         }
         return ResultOrError.of(new Letters(sent, letters, redrive.at(next)));
     }

@@ -41,17 +41,26 @@ final class DynamoExpressions {
         List<String> sets = new ArrayList<>();
         List<String> removes = new ArrayList<>();
         for (ItemUpdateAction action : actions) {
-            if (action instanceof ItemUpdateAction.Remove remove) {
-                removes.add(path(remove.path()));
-            } else if (action instanceof ItemUpdateAction.RemoveFirst first) {
-                String list = path(first.path());
-                // DynamoDB applies all indexes to the old list. Other implementations remove one element after the
-                // other. In descending order, both give the same result.
-                for (int i = first.count() - 1; i >= 0; i--) {
-                    removes.add(list + "[" + i + "]");
+            String path = path(action.path());
+            switch (action) {
+                case ItemUpdateAction.Add add -> sets.add(path + " = " + path + " + " + number(add.value()));
+                case ItemUpdateAction.AppendToList append -> {
+                    List<AttributeValue> elements = append.elements().stream()
+                            .map(DynamoItemConverter::of)
+                            .toList();
+                    sets.add(path + " = list_append(" + path + ", " + value(AttributeValue.fromL(elements)) + ")");
                 }
-            } else {
-                sets.add(path(action.path()) + " = " + rightSide(action));
+                case ItemUpdateAction.Set set -> sets.add(path + " = " + value(DynamoItemConverter.of(set.value())));
+                case ItemUpdateAction.SetFrom from ->
+                    sets.add(path + " = " + path(from.source()) + " + " + number(from.added()));
+                case ItemUpdateAction.Remove _ -> removes.add(path);
+                case ItemUpdateAction.RemoveFirst first -> {
+                    // DynamoDB applies all indexes to the old list. Other implementations remove one element after the
+                    // other. In descending order, both give the same result.
+                    for (int i = first.count() - 1; i >= 0; i--) {
+                        removes.add(path + "[" + i + "]");
+                    }
+                }
             }
         }
         List<String> clauses = new ArrayList<>();
@@ -81,39 +90,20 @@ final class DynamoExpressions {
     }
 
     private String condition(ItemCondition condition) {
-        if (condition instanceof ItemCondition.Absent absent) {
-            return "attribute_not_exists(" + path(absent.path()) + ")";
-        }
-        if (condition instanceof ItemCondition.Equals equals) {
-            return path(equals.path()) + " = " + value(DynamoItemConverter.of(equals.value()));
-        }
-        if (condition instanceof ItemCondition.AtMost atMost) {
-            return path(atMost.path()) + " <= " + number(atMost.value());
-        }
-        ItemCondition.ListShorterThan shorter = (ItemCondition.ListShorterThan) condition;
-        String list = path(shorter.path());
-        return listTypeCondition(list) + " AND size(" + list + ") < " + number(shorter.size());
+        return switch (condition) {
+            case ItemCondition.Absent absent -> "attribute_not_exists(" + path(absent.path()) + ")";
+            case ItemCondition.Equals equals ->
+                path(equals.path()) + " = " + value(DynamoItemConverter.of(equals.value()));
+            case ItemCondition.AtMost atMost -> path(atMost.path()) + " <= " + number(atMost.value());
+            case ItemCondition.ListShorterThan shorter -> {
+                String list = path(shorter.path());
+                yield listTypeCondition(list) + " AND size(" + list + ") < " + number(shorter.size());
+            }
+        };
     }
 
     private String listTypeCondition(String path) {
         return "attribute_type(" + path + ", " + value(LIST_TYPE) + ")";
-    }
-
-    private String rightSide(ItemUpdateAction action) {
-        String path = path(action.path());
-        if (action instanceof ItemUpdateAction.Add add) {
-            return path + " + " + number(add.value());
-        }
-        if (action instanceof ItemUpdateAction.AppendToList append) {
-            List<AttributeValue> elements =
-                    append.elements().stream().map(DynamoItemConverter::of).toList();
-            return "list_append(" + path + ", " + value(AttributeValue.fromL(elements)) + ")";
-        }
-        if (action instanceof ItemUpdateAction.Set set) {
-            return value(DynamoItemConverter.of(set.value()));
-        }
-        ItemUpdateAction.SetFrom from = (ItemUpdateAction.SetFrom) action;
-        return path(from.source()) + " + " + number(from.added());
     }
 
     private String path(AttributePath path) {

@@ -37,20 +37,15 @@ final class DynamoItemConverter {
     }
 
     static AttributeValue of(ItemValue value) {
-        if (value instanceof ItemValue.Number number) {
-            return AttributeValue.fromN(Long.toString(number.value()));
-        }
-        if (value instanceof ItemValue.Text text) {
-            return of(text.value());
-        }
-        if (value instanceof ItemValue.Blob blob) {
-            return of(blob.value());
-        }
-        if (value instanceof ItemValue.Sequence sequence) {
-            return AttributeValue.fromL(
-                    sequence.values().stream().map(DynamoItemConverter::of).toList());
-        }
-        return AttributeValue.fromM(of(((ItemValue.Dictionary) value).entries()));
+        return switch (value) {
+            case ItemValue.Number number -> AttributeValue.fromN(Long.toString(number.value()));
+            case ItemValue.Text text -> of(text.value());
+            case ItemValue.Blob blob -> of(blob.value());
+            case ItemValue.Sequence sequence ->
+                AttributeValue.fromL(
+                        sequence.values().stream().map(DynamoItemConverter::of).toList());
+            case ItemValue.Dictionary dictionary -> AttributeValue.fromM(of(dictionary.entries()));
+        };
     }
 
     static AttributeValue of(String text) {

@@ -98,23 +98,29 @@ final class ItemCodec {
     }
 
     private static void writeValue(ByteArrayOutputStream out, ItemValue value) {
-        if (value instanceof ItemValue.Number number) {
-            out.write(NUMBER);
-            writeVarint(out, (number.value() << 1) ^ (number.value() >> 63));
-        } else if (value instanceof ItemValue.Text text) {
-            out.write(TEXT);
-            writeText(out, text.value());
-        } else if (value instanceof ItemValue.Blob blob) {
-            out.write(BLOB);
-            writeVarint(out, blob.value().size());
-            out.writeBytes(blob.value().toByteArray());
-        } else if (value instanceof ItemValue.Sequence sequence) {
-            out.write(SEQUENCE);
-            writeVarint(out, sequence.values().size());
-            sequence.values().forEach(element -> writeValue(out, element));
-        } else if (value instanceof ItemValue.Dictionary dictionary) {
-            out.write(DICTIONARY);
-            writeEntries(out, dictionary.entries());
+        switch (value) {
+            case ItemValue.Number number -> {
+                out.write(NUMBER);
+                writeVarint(out, (number.value() << 1) ^ (number.value() >> 63));
+            }
+            case ItemValue.Text text -> {
+                out.write(TEXT);
+                writeText(out, text.value());
+            }
+            case ItemValue.Blob blob -> {
+                out.write(BLOB);
+                writeVarint(out, blob.value().size());
+                out.writeBytes(blob.value().toByteArray());
+            }
+            case ItemValue.Sequence sequence -> {
+                out.write(SEQUENCE);
+                writeVarint(out, sequence.values().size());
+                sequence.values().forEach(element -> writeValue(out, element));
+            }
+            case ItemValue.Dictionary dictionary -> {
+                out.write(DICTIONARY);
+                writeEntries(out, dictionary.entries());
+            }
         }
     }
 

@@ -47,22 +47,21 @@ final class ItemUpdateEvaluator {
 
     private static void apply(ItemUpdateAction action, Item before, Map<String, ItemValue> after) {
         AttributePath path = action.path();
-        if (action instanceof ItemUpdateAction.Add add) {
-            write(after, path, sum(before, path, add.value()));
-        } else if (action instanceof ItemUpdateAction.AppendToList append) {
-            List<ItemValue> values = new ArrayList<>(listAt(before, path));
-            append.elements().forEach(element -> values.add(new ItemValue.Blob(element)));
-            write(after, path, new ItemValue.Sequence(values));
-        } else if (action instanceof ItemUpdateAction.Set set) {
-            write(after, path, set.value());
-        } else if (action instanceof ItemUpdateAction.SetFrom from) {
-            write(after, path, sum(before, from.source(), from.added()));
-        } else if (action instanceof ItemUpdateAction.Remove) {
-            remove(after, path);
-        } else if (action instanceof ItemUpdateAction.RemoveFirst first) {
-            List<ItemValue> values = listAt(before, path);
-            int removed = Math.min(first.count(), values.size());
-            write(after, path, new ItemValue.Sequence(values.subList(removed, values.size())));
+        switch (action) {
+            case ItemUpdateAction.Add add -> write(after, path, sum(before, path, add.value()));
+            case ItemUpdateAction.AppendToList append -> {
+                List<ItemValue> values = new ArrayList<>(listAt(before, path));
+                append.elements().forEach(element -> values.add(new ItemValue.Blob(element)));
+                write(after, path, new ItemValue.Sequence(values));
+            }
+            case ItemUpdateAction.Set set -> write(after, path, set.value());
+            case ItemUpdateAction.SetFrom from -> write(after, path, sum(before, from.source(), from.added()));
+            case ItemUpdateAction.Remove _ -> remove(after, path);
+            case ItemUpdateAction.RemoveFirst first -> {
+                List<ItemValue> values = listAt(before, path);
+                int removed = Math.min(first.count(), values.size());
+                write(after, path, new ItemValue.Sequence(values.subList(removed, values.size())));
+            }
         }
     }
 

@@ -214,37 +214,20 @@ final class MemberMemory {
     }
 
     private static Optional<String> groupOf(ApiMessage key) {
-        if (key instanceof ConsumerGroupMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof ConsumerGroupTargetAssignmentMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof ConsumerGroupRegularExpressionKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof ConsumerGroupPartitionMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof StreamsGroupMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof StreamsGroupTargetAssignmentMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof StreamsGroupTopologyKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof ShareGroupMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof ShareGroupTargetAssignmentMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        if (key instanceof ShareGroupStatePartitionMetadataKey group) {
-            return Optional.of(group.groupId());
-        }
-        return key instanceof GroupMetadataKey group ? Optional.of(group.group()) : Optional.empty();
+        return switch (key) {
+            case ConsumerGroupMetadataKey group -> Optional.of(group.groupId());
+            case ConsumerGroupTargetAssignmentMetadataKey group -> Optional.of(group.groupId());
+            case ConsumerGroupRegularExpressionKey group -> Optional.of(group.groupId());
+            case ConsumerGroupPartitionMetadataKey group -> Optional.of(group.groupId());
+            case StreamsGroupMetadataKey group -> Optional.of(group.groupId());
+            case StreamsGroupTargetAssignmentMetadataKey group -> Optional.of(group.groupId());
+            case StreamsGroupTopologyKey group -> Optional.of(group.groupId());
+            case ShareGroupMetadataKey group -> Optional.of(group.groupId());
+            case ShareGroupTargetAssignmentMetadataKey group -> Optional.of(group.groupId());
+            case ShareGroupStatePartitionMetadataKey group -> Optional.of(group.groupId());
+            case GroupMetadataKey group -> Optional.of(group.group());
+            case null, default -> Optional.empty();
+        };
     }
 
     /** The coordinator answers a join without waiting for its earlier records, which do not have the member yet. */
