@@ -65,7 +65,8 @@
     <version.corretto-crypto>2.5.0</version.corretto-crypto>
     <version.error-prone>2.54.0</version.error-prone>
     <version.event-ruler>2.1.0</version.event-ruler>
-    <version.h2>2.5.252</version.h2>
+    <!-- Version 2.5.252 loses the last checkpoint after a kill: the header of its file names the one before. KillAfterCheckpointTest shows it. -->
+    <version.h2>2.4.240</version.h2>
     <version.hadoop>3.5.0</version.hadoop>
     <version.hadoop-thirdparty>1.6.0</version.hadoop-thirdparty>
     <version.hamcrest>3.0</version.hamcrest>
