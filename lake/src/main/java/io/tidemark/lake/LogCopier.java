@@ -177,8 +177,8 @@ final class LogCopier {
                 if (batchBytes == 0) {
                     throw unreadable(partition, failed.details());
                 }
-                // Keep the rows so far. Otherwise a damaged batch, or a store that throttles each run, would keep them
-                // out.
+                // Keep the rows so far. Otherwise a damaged batch, or a store that throttles each run,
+                // would keep them out.
                 hasStoreFailed = true;
             }
         }

@@ -67,7 +67,7 @@ public record BatchByteRange(
     public static List<BatchByteRange> of(PartitionId partition, SegmentOrPage part) {
         return switch (part) {
             case LogSegment segment -> of(partition, segment);
-            case BatchReferencePage page -> of(partition, page);
+            case BatchReferencePage page -> of(page);
         };
     }
 
