@@ -15,7 +15,9 @@ import java.time.format.SignStyle;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQueries;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -35,7 +37,18 @@ final class TimePattern {
 
     private static final Pattern SHARED_ABBREVIATION = Pattern.compile("\\b[ICB]ST\\b");
 
+    private static final Pattern WORD = Pattern.compile("[A-Z]{3,5}\\b");
+
+    /** The letters for the short name of a zone, outside quoted text. */
+    private static final Pattern ZONE_LETTERS = Pattern.compile("(?<!z)z{1,3}(?!z)(?=(?:[^']*'[^']*')*[^']*$)");
+
+    private final String pattern;
+    private final int latestYear;
     private final DateTimeFormatter formatter;
+
+    /** For each abbreviation that Java lacks, the pattern with that text in the place of the zone. */
+    private final Map<String, DateTimeFormatter> byAbbreviation = new HashMap<>();
+
     private final Optional<Zone> quotedZone;
     private final boolean hasZoneName;
     private final boolean lacksDay;
@@ -51,13 +64,15 @@ final class TimePattern {
         }
         this.latestDate = letters.matches(".*(?<![yu])(?:yy|uu)(?![yu]).*") ? today.plusYears(1) : LocalDate.MAX;
         this.lacksDay = letters.matches("[yuML\\P{L}]+");
-        this.formatter = formatter(pattern, today.getYear() + 1);
+        this.pattern = pattern;
+        this.latestYear = today.getYear() + 1;
+        this.formatter = formatter(pattern);
         this.quotedZone =
                 QUOTED_UTC.matcher(pattern).matches() ? Optional.of(new Zone("Z", 0, false)) : Optional.empty();
         this.hasZoneName = letters.contains("z");
     }
 
-    private DateTimeFormatter formatter(String pattern, int latestYear) {
+    private DateTimeFormatter formatter(String pattern) {
         DateTimeFormatterBuilder builder = new DateTimeFormatterBuilder().parseCaseInsensitive();
         int end = 0;
         try {
@@ -86,9 +101,14 @@ final class TimePattern {
     /** Returns the time that begins at this position. A month or year means its first day, unless a day follows. */
     Optional<WrittenTime> at(String text, int position) {
         ParsePosition end = new ParsePosition(position);
+        Optional<String> abbreviation = Optional.empty();
         try {
             if (formatter.parseUnresolved(text, end) == null) {
-                return Optional.empty();
+                abbreviation = abbreviationAt(text, end.getErrorIndex());
+                end = new ParsePosition(position);
+                if (abbreviation.isEmpty() || formatterWith(abbreviation).parseUnresolved(text, end) == null) {
+                    return Optional.empty();
+                }
             }
         } catch (DateTimeException e) {
             // Only an offset out of range is thrown here.
@@ -101,21 +121,41 @@ final class TimePattern {
         }
         String found = text.substring(position, end.getIndex());
         if (last.isEmpty() || !last.get().text().equals(found)) {
-            last = Optional.of(read(found));
+            last = Optional.of(read(found, abbreviation));
         }
         return last;
     }
 
-    private WrittenTime read(String text) {
+    private Optional<String> abbreviationAt(String text, int position) {
+        if (!hasZoneName) {
+            return Optional.empty();
+        }
+        Matcher word = WORD.matcher(text).region(position, text.length());
+        return word.lookingAt() ? Optional.of(word.group()).filter(ZoneAbbreviations::isAdded) : Optional.empty();
+    }
+
+    private DateTimeFormatter formatterWith(Optional<String> abbreviation) {
+        // The brackets keep the quotes apart from those of a text beside them.
+        return abbreviation
+                .map(name -> byAbbreviation.computeIfAbsent(
+                        name, _ -> formatter(ZONE_LETTERS.matcher(pattern).replaceAll("['" + name + "']"))))
+                .orElse(formatter);
+    }
+
+    private WrittenTime read(String text, Optional<String> abbreviation) {
         try {
-            return resolve(text, formatter.parse(text));
+            TemporalAccessor parsed = formatterWith(abbreviation).parse(text);
+            return resolve(
+                    text,
+                    parsed,
+                    abbreviation.map(name -> new Zone(name, 0, true)).or(() -> zone(text, parsed)));
         } catch (DateTimeException e) {
             return new Invalid(
                     text, Form.PATTERN, TimeSpellings.doesNotExist(Objects.requireNonNullElse(e.getCause(), e)));
         }
     }
 
-    private WrittenTime resolve(String text, TemporalAccessor parsed) {
+    private WrittenTime resolve(String text, TemporalAccessor parsed, Optional<Zone> zone) {
         LocalDate date = parsed.query(TemporalQueries.localDate());
         Optional<LocalTime> time = Optional.ofNullable(parsed.query(TemporalQueries.localTime()));
         if (time.isEmpty()
@@ -125,7 +165,6 @@ final class TimePattern {
                     Form.PATTERN,
                     "has no clear hour. In --time-format, HH is the hour of the day, and MM the month.");
         }
-        Optional<Zone> zone = zone(text, parsed);
         if (date != null) {
             int year = date.getYear() - (date.isAfter(latestDate) ? 100 : 0);
             return new Calendar(text, Form.PATTERN, year, date.getMonthValue(), date.getDayOfMonth(), time, zone);

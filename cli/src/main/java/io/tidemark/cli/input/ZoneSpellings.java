@@ -93,8 +93,7 @@ final class ZoneSpellings {
     private static final Pattern OFFSET = Pattern.compile("(?i:UTC|GMT)? ?(" + SIGN + ")(\\d{1,2}?):?(\\d\\d)??");
 
     private final ZoneId own;
-    private final String winterName;
-    private final String summerName;
+    private final ZoneAbbreviations ownNames;
     private final Matcher zone = ZONE.matcher("");
     private final Matcher nearby = ZONE_NEARBY.matcher("");
     private final Matcher unknown = UNKNOWN_ZONE.matcher("");
@@ -108,12 +107,7 @@ final class ZoneSpellings {
     /** Abbreviations are understood only if they belong to this zone. */
     ZoneSpellings(ZoneId own) {
         this.own = own;
-        this.winterName = abbreviation(own, false);
-        this.summerName = abbreviation(own, true);
-    }
-
-    private static String abbreviation(ZoneId zone, boolean isSummer) {
-        return TimeZone.getTimeZone(zone).getDisplayName(isSummer, TimeZone.SHORT, Locale.ENGLISH);
+        this.ownNames = ZoneAbbreviations.of(own);
     }
 
     /** Notes whether the times of the file have zones as a rule. If not, a zone that can begin a message is not read. */
@@ -228,9 +222,7 @@ final class ZoneSpellings {
     }
 
     private boolean isAbbreviation(String word) {
-        return !word.equals("UTC")
-                && !word.equals("GMT")
-                && (ABBREVIATIONS.contains(word) || word.equals(winterName) || word.equals(summerName));
+        return !word.equals("UTC") && !word.equals("GMT") && (ABBREVIATIONS.contains(word) || ownNames.has(word));
     }
 
     /**
@@ -260,12 +252,14 @@ final class ZoneSpellings {
         String usual = OTHER_NAMES.getOrDefault(name, name);
         Instant moment = local.atZone(own).toInstant();
         ZoneOffset winter = own.getRules().getStandardOffset(moment);
-        if (name.equals(winterName) || usual.equals(winterName)) {
+        if (name.equals(ownNames.winter()) || usual.equals(ownNames.winter())) {
             return Optional.of(winter);
         }
-        return name.equals(summerName) || usual.equals(summerName)
-                ? Optional.of(ZoneOffset.ofTotalSeconds(
-                        winter.getTotalSeconds() + TimeZone.getTimeZone(own).getDSTSavings() / 1_000))
+        // A zone that has ended its summer time has one only at the moments at which it had it.
+        int savings = Math.max(TimeZone.getTimeZone(own).getDSTSavings() / 1_000, (int)
+                own.getRules().getDaylightSavings(moment).toSeconds());
+        return savings > 0 && (ownNames.has(name) || ownNames.has(usual))
+                ? Optional.of(ZoneOffset.ofTotalSeconds(winter.getTotalSeconds() + savings))
                 : Optional.empty();
     }
 
@@ -276,8 +270,7 @@ final class ZoneSpellings {
                         BEST_KNOWN.stream(),
                         ZoneId.getAvailableZoneIds().stream().sorted())
                 .filter(id -> id.contains("/"))
-                .filter(id -> usual.equals(abbreviation(ZoneId.of(id), false))
-                        || usual.equals(abbreviation(ZoneId.of(id), true)))
+                .filter(id -> ZoneAbbreviations.of(ZoneId.of(id)).has(usual))
                 .findFirst();
     }
 }

@@ -107,6 +107,11 @@ class InputFileTest {
             2024-03-09                     | --zone=+02:00                    | 2024-03-08T22:00:00Z
             2024-07-09 08:15:02 CEST       | --zone=Europe/Berlin             | 2024-07-09T06:15:02Z
             2024-07-09 08:15:02 BST        | --zone=Europe/London             | 2024-07-09T07:15:02Z
+            2024-07-09 08:15:02 SGT        | --zone=Asia/Singapore            | 2024-07-09T00:15:02Z
+            2024-07-09 08:15:02 BRT        | --zone=America/Sao_Paulo         | 2024-07-09T11:15:02Z
+            2018-01-09 08:15:02 BRST       | --zone=America/Sao_Paulo         | 2018-01-09T10:15:02Z
+            2010-07-09 08:15:02 MSD        | --zone=Europe/Moscow             | 2010-07-09T04:15:02Z
+            2021-07-09 08:15:02 CDT        | --zone=America/Mexico_City       | 2021-07-09T13:15:02Z
             Mar  9 08:15:02                | --year=2024                      | 2024-03-09T08:15:02Z
             3/19/2024 8:15 PM              |                                  | 2024-03-19T20:15:00Z
             19.03.2024                     |                                  | 2024-03-19T00:00:00Z
@@ -128,7 +133,24 @@ class InputFileTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "SGT, Asia/Singapore, 2024-03-09T00:15:00Z",
+        "AMT, Asia/Yerevan, 2024-03-09T04:15:00Z",
+        "AMT, America/Manaus, 2024-03-09T12:15:00Z",
+        "CET, UTC, 2024-03-09T07:15:00Z"
+    })
+    void patternReadsAbbreviationsThatJavaLacks(String name, String zone, Instant expected) throws IOException {
+        Path file = write("a.log", "09.03.2024 08:15 " + name + " started");
+
+        assertThat(check(file, "--time-format=d.M.y H:m z", "--zone=" + zone)
+                        .summary()
+                        .minTimestampMs())
+                .isEqualTo(expected.toEpochMilli());
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a.csv   | t,v~2024-07-09 08:15 SGT,1                | such as --zone Asia/Singapore
             a.csv   | t,v~2024-02-30,1                          | line 2: the time "2024-02-30" does not exist
             a.csv   | t,v~1969-12-31,1                          | before 1970
             a.csv   | t,v~2024-03-09,1~,2                       | line 3: the record has no time

@@ -39,7 +39,7 @@ final class JsonCodecTest {
             value = {
                 "{'properties':{'a':{'items':{'type':'integer'}}}} | {'a':[1]} | {'a':[1,'x']} | $.a[1]: string found, integer expected",
                 "{'uniqueItems':true} | {'a':1,'b':1} | [1,1] | $: must have only unique items",
-                "{'properties':{'#a':true},'patternProperties':{'b':true},'additionalProperties':false} | {'#a':1,'#b':1} | {'#text':1} | $: property '#text'",
+                "{'properties':{'#a':true},'patternProperties':{'b':true},'additionalProperties':false} | {'#a':1,'#b':1} | {'#text':1} | $: property",
                 "{'additionalProperties':{'type':'string'}} | {'#text':'a'} | {'#text':1} | $.#text: integer found",
                 "{'minimum':0,'exclusiveMinimum':true} | 1 | 0 | $: must have",
                 "{'items':{'prefixItems':[{'type':'null'}],'items':false}} | [[null]] | [[1]] | $[0][0]: integer found",

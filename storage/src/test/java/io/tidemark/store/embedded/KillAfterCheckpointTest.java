@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +47,7 @@ class KillAfterCheckpointTest {
             Map<ItemKey, Item> found = AllItems.in(data);
             assertThat(acknowledged.keySet())
                     .as("the items after kill %d", start)
-                    .allMatch(key -> acknowledged.get(key).equals(found.get(key)));
+                    .allMatch(key -> Objects.equals(acknowledged.get(key), found.get(key)));
         }
     }
 }

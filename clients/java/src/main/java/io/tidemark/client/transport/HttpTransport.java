@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -38,7 +39,6 @@ import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.io.CloseMode;
-import org.apache.hc.core5.ssl.SSLContexts;
 import org.apache.hc.core5.util.TimeValue;
 import org.jspecify.annotations.Nullable;
 
@@ -148,8 +148,17 @@ public final class HttpTransport implements AutoCloseable {
     /** Java's own authorities are loaded only for a connection with TLS. */
     private static TlsSocketStrategy tls(Optional<SSLContext> trust) {
         return (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
-                        trust.orElseGet(SSLContexts::createDefault), HostnameVerificationPolicy.BUILTIN, null)
+                        trust.orElseGet(HttpTransport::javasTrust), HostnameVerificationPolicy.BUILTIN, null)
                 .upgrade(socket, host, port, attachment, context);
+    }
+
+    /** What the library's own method returns depends on its version, which a user's build can choose. */
+    private static SSLContext javasTrust() {
+        try {
+            return SSLContext.getDefault();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Java cannot load its settings for TLS", e);
+        }
     }
 
     /** @throws ConnectException for each reason that there is no connection, unless TLS is the reason */
