@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 @Exhaustive
 @Nightly
 class LongAnswersTest {
+    /** A word that is also whole base64. It gives each report a warning. */
+    private static final List<Map<String, String>> DOUBTFUL_HEADER = List.of(Map.of("name", "h", "value", "shop"));
+
     private static final String CLUSTER_ID = "c".repeat(64);
     private static final String CLUSTER = "/v3/clusters/" + CLUSTER_ID;
     private static final String TOPIC_NAME = "t".repeat(249);
@@ -110,7 +113,7 @@ class LongAnswersTest {
         String subject = "\\".repeat(500);
         send("POST", "/subjects/" + RestResourcePathAndName.encode(subject) + "/versions", Map.of("schema", "\"int\""));
         String record = StrictJsonMapper.text(Map.<String, Object>of(
-                "timestamp", 20_260_101, "value", Map.<String, Object>of("subject", subject, "data", 1)));
+                "headers", DOUBTFUL_HEADER, "value", Map.<String, Object>of("subject", subject, "data", 1)));
 
         List<JsonNode> results =
                 ok(send("POST", TOPIC + "/records", record.repeat(5_000))).values();
@@ -130,10 +133,9 @@ class LongAnswersTest {
         send("POST", "/subjects/" + RestResourcePathAndName.encode(subject) + "/versions", Map.of("schema", "\"int\""));
         Map<String, Object> payload = Map.<String, Object>of("subject", subject, "data", 1);
         List<String> ids = names(1_000, "\1", 80);
-        List<Map<String, String>> header = List.of(Map.of("name", "h", "value", "web"));
         List<Map<String, Object>> entries = ids.stream()
-                .map(id -> Map.<String, Object>of(
-                        "id", id, "timestamp", 20_260_101, "key", payload, "value", payload, "headers", header))
+                .map(id ->
+                        Map.<String, Object>of("id", id, "key", payload, "value", payload, "headers", DOUBTFUL_HEADER))
                 .toList();
 
         JsonNode results = send("POST", TOPIC + "/records:batch", Map.of("entries", entries))

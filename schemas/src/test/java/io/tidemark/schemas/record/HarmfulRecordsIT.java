@@ -132,8 +132,8 @@ public final class HarmfulRecordsIT {
                                         "anyOf", "{'required':[" + numbered(0, 1_000, "'f%d'", ",") + "]}", ""))
                                 .encode("{}")),
                 new Case(
-                        "doubling copies",
-                        "more than 16 MiB",
+                        "doubling below unevaluatedProperties",
+                        "100000 steps",
                         () -> jsonSchema(
                                         doubling("allOf", "true", "'$schema':'2020-12','unevaluatedProperties':false,"))
                                 .encode("1")),
