@@ -45,6 +45,8 @@ record FileTimes(long oldestMs, long newestMs, Optional<Long> undatedMs) {
     }
 
     private static <T> Optional<T> statistic(@Nullable Map<Integer, T> byColumn, Schema schema) {
-        return byColumn == null ? Optional.empty() : columnId(schema).map(id -> byColumn.get(id));
+        return byColumn == null
+                ? Optional.empty()
+                : columnId(schema).flatMap(id -> Optional.ofNullable(byColumn.get(id)));
     }
 }
