@@ -4,9 +4,11 @@ import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.maintenance.MergeCommit;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.store.ItemKey;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.util.ArrayDeque;
@@ -84,7 +86,26 @@ final class PartitionSurvey {
                 List.copyOf(lostObjects),
                 failed,
                 new RepairPlan.Steps(
-                        List.copyOf(segments), offsets.merged(), mergeTo, markers.finish(), fingerprints, finished));
+                        List.copyOf(segments),
+                        offsets.merged(),
+                        mergeTo,
+                        markers.finish(),
+                        fingerprints,
+                        finished,
+                        needsSwap()));
+    }
+
+    /** The walk skips the items that a stopped join has yet to delete, but a reader that begins in one of them finds it. */
+    private boolean needsSwap() {
+        return SwapItem.read(stores.items(), partition).swap().stream()
+                .flatMap(swap -> swap.replaced().stream().skip(1))
+                .flatMap(covered -> {
+                    ItemKey key = LogSegment.key(partition, covered.beginOffset());
+                    return stores.items().get(key).stream()
+                            .filter(item -> LogSegment.refersTo(item, covered.object()))
+                            .map(item -> LogSegment.decode(key, item));
+                })
+                .anyMatch(segment -> segment.lastOffset() >= offsets.low() && !walk.isSound(segment, 0));
     }
 
     /** An order at offset 0 has nothing to remove. */

@@ -43,6 +43,7 @@ public record RepairPlan(
      * @param mergeTo the batches up to this offset are merged, because only a segment can have gaps; -1 if none are
      * @param fingerprints for the first offset of a piece, the entry at or below it has its {@link Remains#fingerprint}
      * @param finishedErasures the offsets of lost tombstones whose keys have no record left
+     * @param needsSwap whether a stopped swap must be finished, because a segment that it replaces is gone
      */
     public record Steps(
             List<DamagedSegment> segments,
@@ -50,12 +51,13 @@ public record RepairPlan(
             long mergeTo,
             NavigableMap<Long, TransactionMarker> markers,
             NavigableMap<Long, Long> fingerprints,
-            List<Long> finishedErasures) {}
+            List<Long> finishedErasures,
+            boolean needsSwap) {}
 
     public record DamagedSegment(long beginOffset, long lastOffset, ObjectId object) {}
 
     boolean isSound() {
-        return steps.segments().isEmpty() && steps.mergeTo() < 0;
+        return steps.segments().isEmpty() && steps.mergeTo() < 0 && !steps.needsSwap();
     }
 
     boolean losesNoMoreThan(RepairPlan shown) {

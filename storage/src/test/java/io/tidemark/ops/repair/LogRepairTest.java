@@ -481,6 +481,32 @@ final class LogRepairTest {
         assertThat(live.offsets()).containsExactly(0L, 1L);
     }
 
+    /** A reader from the log start skips the second segment. One that begins in it finds its item. */
+    @Test
+    void swapIsFinishedIfASegmentThatItHasCoveredIsGone() {
+        for (int segment = 0; segment < 2; segment++) {
+            live.append(10, "k");
+            live.merge();
+        }
+        List<LogSegment> segments = new ArrayList<>();
+        LogIterator.ofSegments(live.env.items(), live.partition, 0, 2).forEachRemaining(segments::add);
+        String second = LogSegment.key(live.partition, 1).sortKey();
+        ItemStore stopping = live.env.items(
+                new FaultInjector().fail(call -> call.isWrite() && call.key().contains(second)));
+        SegmentSwapper join = SegmentSwapper.open(stopping, live.env.objects(), live.environment(), live.partition);
+        assertThatThrownBy(() -> join.swap(segments, join.copy(segments, 0), join.state()))
+                .isInstanceOf(StoreUnavailableException.class);
+        assertThat(live.plans(ALONE)).isEmpty();
+        live.lose(1);
+
+        assertThat(live.repair(ALONE)).extracting(RepairPlan::lostRecords).containsExactly(0L);
+
+        assertThat(live.env.fetch(RestorableLog.ORDERS, 1, 1 << 20).batches())
+                .extracting(StoredBatch::baseOffset)
+                .containsExactly(1L);
+        assertThat(live.plans(ALONE)).isEmpty();
+    }
+
     /** Without a new epoch, only the abort or the head shows that the producer has begun another transaction. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
