@@ -72,6 +72,9 @@ final class ServerJavaCommand {
                 "-Xmx768m",
                 "-XX:+UseSerialGC",
                 "-Xmn128m",
+                // As in the start script.
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 // Using only the C1 compiler saves a third of the CPU time at startup.
                 "-XX:TieredStopAtLevel=1",
                 savedClassesOption,

@@ -19,6 +19,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
@@ -223,6 +224,9 @@ class StartScriptIT {
                 "topics",
                 "--help");
 
+        // Other tests leave the archives of other commands for Java.
+        Stream.of(serverArchives()).forEach(File::delete);
+
         ScriptResult first = run(command, JAVA);
 
         assertThat(first.out()).startsWith("usage: tidemark topics");
@@ -251,14 +255,14 @@ class StartScriptIT {
                 "--port=x");
         String fromArchive = "io.tidemark.cli.LocalCommand source: shared objects file";
 
+        // Other tests leave the archives of other commands for Java.
+        Stream.of(serverArchives()).forEach(File::delete);
+
         ScriptResult first = run(command, JAVA);
 
         assertThat(first.out()).startsWith("tidemark: --port");
         assertThat(directory.resolve("classes")).content().contains(fromArchive);
-        File[] archives = builtScript
-                .resolveSibling("lib")
-                .toFile()
-                .listFiles((folder, name) -> name.contains("-server-") && name.endsWith(".jsa"));
+        File[] archives = serverArchives();
         assertThat(archives).hasSize(1);
         byte[] bytes = Files.readAllBytes(archives[0].toPath());
         Arrays.fill(bytes, bytes.length / 4, bytes.length / 2, (byte) 7);
@@ -270,6 +274,13 @@ class StartScriptIT {
 
         Files.write(archives[0].toPath(), Arrays.copyOf(bytes, bytes.length / 8));
         assertThat(run(command, JAVA)).isEqualTo(first);
+    }
+
+    private static File[] serverArchives() {
+        return Objects.requireNonNull(builtScript
+                .resolveSibling("lib")
+                .toFile()
+                .listFiles((folder, name) -> name.contains("-server-") && name.endsWith(".jsa")));
     }
 
     @Test
