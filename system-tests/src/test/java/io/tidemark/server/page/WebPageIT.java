@@ -522,7 +522,8 @@ class WebPageIT {
 
     @Test
     void writtenRecordAppearsInTheTable() {
-        open("/#/topics/installs");
+        createTopic("written");
+        open("/#/topics/written");
         browser.click("#tab-1");
         // The subjects arrive later, and then move the button.
         browser.await("document.querySelector('.write .pair option')");
