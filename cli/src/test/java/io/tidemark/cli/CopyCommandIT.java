@@ -194,7 +194,9 @@ class CopyCommandIT {
             }
             boolean isDeleted =
                     key.partitionKey().startsWith("P#") && !all.containsKey(new ItemKey(key.partitionKey(), "H"));
-            if (!staysBehind(key) && !key.partitionKey().startsWith("D#") && !isDeleted) {
+            // A copy gives its target the newest layout.
+            boolean isLayout = key.equals(new ItemKey("N", "layout"));
+            if (!staysBehind(key) && !key.partitionKey().startsWith("D#") && !isDeleted && !isLayout) {
                 kept.put(key, new Item(attributes));
             }
         });

@@ -73,7 +73,7 @@ abstract class FindRecordsTest {
         where=key=o+1+and+sum=9             | 40
         where=key=o+1&key=o%2B1             | ``
         where=city=OSLO&where_ignore_case=true | 10 40
-        where=city=Oslo&filters=%5B%7B"value":%7B"sum":%5B5,7%5D%7D%7D%5D | 10
+        where=city=Oslo&filters=%5B%7B%22value%22:%7B%22sum%22:%5B5,7%5D%7D%7D%5D | 10
         filters=%5B%5D&to=30                | 10 20
         to=1970-01-01T01:00:00.020+01:00    | 10
         """)

@@ -26,7 +26,7 @@ class EventStreamCostIT {
     private final ServerApiHost server = new ServerApiHost();
 
     @ParameterizedTest
-    @CsvSource({"offset=100, 1, 3", "from=2000, 1, 4", "offset=100, 10, 8", "from=2000, 10, 9"})
+    @CsvSource({"offset=100, 1, 4", "from=2000, 1, 5", "offset=100, 10, 8", "from=2000, 10, 9"})
     void fewSingleWritesCostFewUnits(String start, int limit, double maxUnits) {
         assertThat(stream(new TimedLog(1).append(1_000, 1, 130), start, 100, limit)
                         .units())

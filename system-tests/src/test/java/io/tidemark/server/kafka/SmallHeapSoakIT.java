@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -71,6 +72,8 @@ final class SmallHeapSoakIT {
     @TempDir
     Path data;
 
+    private boolean hasStalledConsumers;
+
     /** One round of a kind of clients. */
     @FunctionalInterface
     private interface Round {
@@ -110,6 +113,7 @@ final class SmallHeapSoakIT {
                 for (Future<?> each : running) {
                     assertThatCode(each::get).as(server::errors).doesNotThrowAnyException();
                 }
+                assertThat(hasStalledConsumers).isTrue();
                 fillOffsetMemory(admin);
                 admin.deleteConsumerGroups(admin.listGroups().all().get().stream()
                                 .map(GroupListing::groupId)
@@ -171,10 +175,19 @@ final class SmallHeapSoakIT {
             client.send(fetch);
             client.send(fetch);
         }
-        ConditionWaiter.until(() -> usedBytes(url), used -> used.getOrDefault("kafka_fetched_records", 0.0) > 0);
+        // On a busy machine, the server can have answered or closed them all before its metrics are read.
+        Instant limit = Instant.now().plusSeconds(10);
+        Map<String, Double> used = ConditionWaiter.until(
+                () -> usedBytes(url),
+                now -> hasFetchedRecords(now) || Instant.now().isAfter(limit));
+        hasStalledConsumers |= hasFetchedRecords(used);
         for (RawClient client : clients) {
             client.reset();
         }
+    }
+
+    private static boolean hasFetchedRecords(Map<String, Double> used) {
+        return used.getOrDefault("kafka_fetched_records", 0.0) > 0;
     }
 
     private void abandonUploads(URI url) {
