@@ -90,10 +90,14 @@ record PartitionAudit(
                 this::decodeSegment,
                 segments::rangesOf);
         while (entries.hasNext()) {
-            Optional<LogSegment> segment = entries.next();
-            if (segment.isPresent()
-                    && !segment.get().isReservation()
-                    && last.filter(before -> before.covers(segment.get())).isEmpty()) {
+            Optional<LogSegment> segment = entries.next().filter(item -> !item.isReservation());
+            if (segment.isEmpty()) {
+                continue;
+            }
+            if (last.filter(before -> before.covers(segment.get())).isPresent()) {
+                // A stopped join has yet to delete this item, so a reader that begins in it still needs its object.
+                segments.checkLength(segment.get());
+            } else {
                 last = segment;
                 next = checkNext(next, segment.get().fromOffset(), segment.get().lastOffset(), "segment");
                 segments.check(segment.get());
@@ -196,7 +200,7 @@ record PartitionAudit(
                     if (segment.beginOffset() > merged
                             || segment.lastOffset() >= partition.offsets().sealed()) {
                         unexpected("segment", segment.beginOffset());
-                    } else if (segment.lastOffset() >= partition.offsets().low()) {
+                    } else {
                         segments.checkLength(segment);
                     }
                 }));

@@ -60,9 +60,10 @@ record SegmentAudit(
         }
     }
 
-    /** Checks only that the object of the segment has the right length. */
+    /** Checks only that the object of the segment has the right length, unless the log start has passed it. */
     void checkLength(LogSegment segment) {
-        if (!segment.blocks().isEmpty()) {
+        if (!segment.blocks().isEmpty()
+                && segment.lastOffset() >= partition.offsets().low()) {
             hasLength(
                     segment.objectKey(partition.id()),
                     segment.sizeBytes(),

@@ -497,14 +497,17 @@ final class LogRepairTest {
         assertThatThrownBy(() -> join.swap(segments, join.copy(segments, 0), join.state()))
                 .isInstanceOf(StoreUnavailableException.class);
         assertThat(live.plans(ALONE)).isEmpty();
+        assertThat(live.audit().findings()).isEmpty();
         live.lose(1);
 
+        assertThat(live.audit().text()).contains("OBJECT_IS_COMPLETE", "segment 1", "tidemark repair");
         assertThat(live.repair(ALONE)).extracting(RepairPlan::lostRecords).containsExactly(0L);
 
         assertThat(live.env.fetch(RestorableLog.ORDERS, 1, 1 << 20).batches())
                 .extracting(StoredBatch::baseOffset)
                 .containsExactly(1L);
         assertThat(live.plans(ALONE)).isEmpty();
+        assertThat(live.audit().findings()).isEmpty();
     }
 
     /** Without a new epoch, only the abort or the head shows that the producer has begun another transaction. */
