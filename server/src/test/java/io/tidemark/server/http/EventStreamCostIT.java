@@ -25,8 +25,16 @@ class EventStreamCostIT {
     @AutoClose
     private final ServerApiHost server = new ServerApiHost();
 
+    /** By default, a stream hides aborted records. The query for the aborts costs one unit. */
     @ParameterizedTest
-    @CsvSource({"offset=100, 1, 4", "from=2000, 1, 5", "offset=100, 10, 8", "from=2000, 10, 9"})
+    @CsvSource(textBlock = """
+        offset=100&isolation_level=read_uncommitted, 1, 3
+        from=2000&isolation_level=read_uncommitted,  1, 4
+        offset=100,                                  1, 4
+        from=2000,                                   1, 5
+        offset=100,                                 10, 8
+        from=2000,                                  10, 9
+        """)
     void fewSingleWritesCostFewUnits(String start, int limit, double maxUnits) {
         assertThat(stream(new TimedLog(1).append(1_000, 1, 130), start, 100, limit)
                         .units())
