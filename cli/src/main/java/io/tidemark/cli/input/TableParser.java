@@ -80,11 +80,27 @@ final class TableParser implements RecordParser {
             }
             throw Objects.requireNonNull(e.getCause());
         }
-        // An empty table is no error among other files, so it must not hide a line with an unknown kind of time.
-        if (!hasRecords && headerLine > 0 && names.stream().anyMatch(RecordStarts.MANY_DIGITS.asPredicate())) {
-            throw new InputException(headerLine, NO_HEADER);
+        if (headerLine > 0) {
+            names.stream().filter(RecordStarts.MANY_DIGITS.asPredicate()).forEach(this::requireNoTime);
         }
         fields.finish();
+    }
+
+    /** Throws if this name may be a time in an unknown spelling. The header would then be a record that gets lost. */
+    private void requireNoTime(String name) {
+        // An empty table is no error among other files, so it must not hide such a line.
+        if (!hasRecords) {
+            throw new InputException(headerLine, NO_HEADER);
+        }
+        // If the title is as long as the table, both can be lines of a log.
+        Optional<String> timeField = fields.foundField();
+        if (timeField.isPresent() && (timeField.get().equals(name) || goodRecords <= titleRows)) {
+            throw new InputException(
+                    headerLine,
+                    InputException.quote(name) + " may be a time, so this row may be a record. Name the columns"
+                            + " with --columns, or give --format log to keep each line as it is. If it is the header,"
+                            + " give --time " + InputException.quote(timeField.get()) + ".");
+        }
     }
 
     private void skipWrongQuote(long line) {

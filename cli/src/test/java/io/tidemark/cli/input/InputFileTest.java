@@ -190,6 +190,38 @@ class InputFileTest {
         assertThatThrownBy(() -> check(file)).isInstanceOf(InputException.class).hasMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            a.csv ; 1 ; 2024-11-16 20:33:5,a~2024-11-16 21:12:54,b
+            a.csv ; 1 ; a,(2024/11/16 2033)~b,2024-11-16 21:12:54
+            a     ; 2 ; START RequestId: 8f507cfc~2024.11.16_20:33:5 -0300|a~2024.11.16_21:12:54 -0300|b
+            a     ; 2 ; <13>03-17_21:21:01 a~<13>03-17_21:32:12 Köln, Süd~Expires: Wed, 21 Oct 2015 07:28:00 GMT
+            """)
+    void recordWithATimeInAnUnknownSpellingIsNotTakenForTheHeader(String name, int line, String content)
+            throws IOException {
+        Path file = write(name, content.replace('~', '\n'));
+
+        assertThatThrownBy(() -> check(file))
+                .isInstanceOf(InputException.class)
+                .hasMessageContainingAll("line " + line + ": ", "--columns", "--format log", "--time");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"meter 12345678", "10.20.30.140", "00:11:22:33:44:55", "rain since 2024-03-01 08:00:00"})
+    void headerWithManyDigitsBesideTheTimeNeedsNoOption(String column) throws IOException {
+        Path file = write("a.csv", "Readings of 2024-03\nt," + column + "\n2024-03-09,1\n2024-03-10,2\n");
+
+        assertThat(records(check(file))).hasSize(2).allMatch(record -> record.contains(column));
+    }
+
+    @Test
+    void columnOfTheTimeWithManyDigitsInItsNameIsTakenIfTheOptionNamesIt() throws IOException {
+        Path file = write("a.csv", "read_20240301,v\n2024-03-09,1\n");
+
+        assertThatThrownBy(() -> check(file)).hasMessageContaining("--time \"read_20240301\"");
+        assertThat(records(check(file, "--time=read_20240301"))).hasSize(1);
+    }
+
     @Test
     void dateAndTimeOfDayInTwoFieldsNeedAChoice() throws IOException {
         Path file = write("a.csv", "Date,Time,v\n2024-03-09,8:15 PM,a\n");

@@ -183,17 +183,6 @@ class RandomSpellingsTest {
                 .filter(line -> !line.isBlank())
                 .dropWhile(line -> line.startsWith("#"))
                 .toList();
-        Optional<Long> aboveHeader = loaded.summary().notes().stream()
-                .filter(note -> note.startsWith("skipped rows above the header: "))
-                .map(note -> Long.valueOf(note.replaceAll(".*: ", "")))
-                .findFirst();
-        if (aboveHeader.isPresent()) {
-            // The last lines of a short log can also be a table with commas, below a title.
-            assertThat(aboveHeader.get() + 1 + loaded.records().size())
-                    .as("%s", file)
-                    .isEqualTo(file.text.lines().count());
-            return;
-        }
         List<Integer> joined = loaded.summary().notes().stream()
                 .filter(note -> note.matches("lines .*, joined to the .*"))
                 .map(note -> Integer.valueOf(note.replaceAll(".*: ", "")))
