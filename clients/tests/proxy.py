@@ -5,7 +5,7 @@ import http.server
 import json
 import os
 import random
-import select
+import selectors
 import socket
 import ssl
 import threading
@@ -125,6 +125,10 @@ class TunnelHandler(Handler):
             self.send_response(200)
             self.end_headers()
             peers = {self.connection: upstream, upstream: self.connection}
-            while data := (source := select.select(peers, [], [])[0][0]).recv(1 << 16):
-                peers[source].sendall(data)
+            # select() fails in a process with more than 1,024 open files.
+            with selectors.DefaultSelector() as readable:
+                for peer in peers:
+                    readable.register(peer, selectors.EVENT_READ)
+                while data := (source := readable.select()[0][0].fileobj).recv(1 << 16):
+                    peers[source].sendall(data)
         return None

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from conftest import HANG, PATIENCE_S, Api, page
+from conftest import HANG, PATIENCE_S, Api, fields, page
 
 from tidemark import Tidemark, WriteError, _connections
 
@@ -38,6 +38,36 @@ def test_old_connections_of_a_wide_read_are_closed_while_a_new_one_is_in_use(api
     topic.write("v")
 
     assert len(idle) == 1
+
+
+@pytest.mark.parametrize(
+    ("job", "answer"),
+    [
+        ("topic.write('v')", None),
+        ("with topic.producer() as producer: producer.send('v')", None),
+        ("list(topic.read())", page(fields(0))),
+        ("next(topic.read())", page(fields(0), token="more")),
+    ],
+)
+def test_dropped_client_closes_its_connection_without_the_garbage_collector(api, program, job, answer):
+    api.answers = 200 * [answer] if answer else []
+    process = program(f"""
+import gc, resource
+from tidemark import Tidemark
+
+def handler():
+    topic = Tidemark().topic("t")
+    {job}
+
+gc.disable()
+resource.setrlimit(resource.RLIMIT_NOFILE, (32, 32))
+for _ in range(50):
+    handler()
+print("done")
+""")
+
+    assert process.communicate(timeout=PATIENCE_S)[0] == "done\n"
+    assert len({request.port for request in api.requests}) > 40
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import threading
 import time
+import weakref
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -113,7 +114,8 @@ class _Connection:
         # This is the wall clock, because the monotonic one stands still in a snapshot.
         self.used_at = time.time()
         self.cancellation: Cancellation | None = None
-        owner = self
+        # With a cycle of references, a client that is dropped would keep its socket until the next full collection.
+        owner = weakref.proxy(self)
 
         class Watched(self.pool.ConnectionCls):  # type: ignore[name-defined, misc]
             def getresponse(self, *arguments: Any, **options: Any) -> Any:
