@@ -784,15 +784,15 @@ class WebPageIT {
     void recordsWithASchemaShowAndExportTheirJsonWithAllDigits(@TempDir Path downloads) throws IOException {
         String json = "{\"id\":9007199254740993,\"price\":12.50}";
         open("/");
-        send("POST", "/topics", "{topic_name: 'written'}");
-        send("POST", "/topics/written/records", """
+        send("POST", "/topics", "{topic_name: 'digits'}");
+        send("POST", "/topics/digits/records", """
             {value: {type: 'JSONSCHEMA', schema: '{}', data: {id: JSON.rawJSON('9007199254740993'), price: JSON.rawJSON('12.50')}}}""");
-        String id = "(await (await fetch('/subjects/written-value/versions/1')).json()).id";
+        String id = "(await (await fetch('/subjects/digits-value/versions/1')).json()).id";
         String broken = browser.run("(async () => btoa('\\0\\0\\0\\0' + String.fromCharCode(" + id + ") + '{'))()")
                 .textValue();
-        send("POST", "/topics/written/records", "{value: {type: 'BINARY', data: '" + broken + "'}}");
+        send("POST", "/topics/digits/records", "{value: {type: 'BINARY', data: '" + broken + "'}}");
 
-        open("/#/topics/written");
+        open("/#/topics/digits");
 
         assertThat(new PageUser(browser).texts(".records .cell:not(:empty)"))
                 .containsExactly("9007199254740993", "12.50");
@@ -801,9 +801,9 @@ class WebPageIT {
                         HexFormat.of().formatHex(Base64.getDecoder().decode(broken)));
         assertThat(browser.text(".records .undecoded")).contains("Not decoded with JSONSCHEMA schema", "is not JSON");
         export("jsonl", downloads);
-        assertThat(Files.readString(downloaded(downloads, "written.jsonl"))).contains("\"data\":" + json);
+        assertThat(Files.readString(downloaded(downloads, "digits.jsonl"))).contains("\"data\":" + json);
         export("csv", downloads);
-        assertThat(Files.readString(downloaded(downloads, "written.csv"))).contains(json.replace("\"", "\"\""));
+        assertThat(Files.readString(downloaded(downloads, "digits.csv"))).contains(json.replace("\"", "\"\""));
     }
 
     @Test
