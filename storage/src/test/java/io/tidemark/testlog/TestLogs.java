@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Handler;
+import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
@@ -82,6 +83,10 @@ public final class TestLogs implements TestExecutionListener {
                 .filter(other -> other instanceof ConsoleHandler || other.equals(handler))
                 .forEach(root::removeHandler);
         root.addHandler(handler);
+        // The log manager of Quarkus ignores test-logging.properties, and would log each byte of each request to AWS.
+        if (root.isLoggable(Level.FINE)) {
+            root.setLevel(Level.INFO);
+        }
     }
 
     private synchronized void write(String text) {
