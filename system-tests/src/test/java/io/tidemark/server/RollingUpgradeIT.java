@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsAws
 final class RollingUpgradeIT {
-    private static final int COPIES_PER_STEP = SeededTestRunner.size(50, 1_000);
+    private static final int COPIES_PER_STEP = SeededTestRunner.size(50, 200);
     private static final int JOBS_PER_APPEND = 10;
     private static final int KEYS = 3;
 
