@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsAws
 final class RollingUpgradeIT {
-    private static final int COPIES_PER_STEP = SeededTestRunner.size(50, 200);
+    private static final int COPIES_PER_STEP = SeededTestRunner.size(50, 1_000);
     private static final int JOBS_PER_APPEND = 10;
     private static final int KEYS = 3;
 
@@ -126,9 +126,11 @@ final class RollingUpgradeIT {
         append(writer, "prices", records);
         prices += 2 * KEYS;
 
+        // A run seals and merges all its topics before it compacts. On a slow emulator, the busy ones use up its time.
+        maintain(maintainer, "prices", "jobs", TopicCopier.INPUT, TopicCopier.OUTPUT);
         List<Integer> left = ConditionWaiter.until(
                 () -> {
-                    assertThat(answer(() -> maintain(maintainer)).get("failed")).isEmpty();
+                    maintain(maintainer, "prices");
                     return values(writer, "prices");
                 },
                 values -> values.size() <= KEYS);
@@ -136,13 +138,18 @@ final class RollingUpgradeIT {
         assertThat(left).isEqualTo(numbers(prices - KEYS, prices));
     }
 
-    private static HttpApiClient.StatusAndBody maintain(ReleaseHost host) throws IOException, InterruptedException {
+    private static void maintain(ReleaseHost host, String... topics) {
         HttpRequest request = HttpRequest.newBuilder(
                         host.url().resolve("/2015-03-31/functions/maintenance/invocations"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"topics\":[\"prices\",\"jobs\",\"input\",\"output\"]}"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"topics\":[\"" + String.join("\",\"", topics) + "\"]}"))
                 .build();
-        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        return new HttpApiClient.StatusAndBody(response.statusCode(), response.body());
+        JsonNode report = answer(() -> {
+            try (HttpClient client = HttpClient.newHttpClient()) {
+                HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+                return new HttpApiClient.StatusAndBody(response.statusCode(), response.body());
+            }
+        });
+        assertThat(report.get("failed")).as("%s", report).isEmpty();
     }
 
     /** Receives jobs as a worker that ends with its host. Another release must hand them out again. */
