@@ -38,7 +38,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Tidemark. All modules and scripts take it from here. -->
-    <revision>0.12.0</revision>
+    <revision>0.13.0</revision>
     <!-- By itself, Failsafe would ignore -DskipTests. -->
     <skipITs>${skipTests}</skipITs>
     <skipTests>false</skipTests>

@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: Tidemark
-  version: 0.12.0
+  version: 0.13.0
   summary: A durable, ordered log with Apache Kafka's semantics, over HTTP.
   description: |
     The API follows the conventions of Confluent's REST Proxy v3. Resources have `kind` and `metadata`, lists are in
