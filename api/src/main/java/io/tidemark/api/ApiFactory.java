@@ -28,7 +28,9 @@ public final class ApiFactory {
         return switch (function) {
             case PRODUCE -> api.add(new ProduceRoutes(service, isServer).byId());
             case FETCH ->
-                api.add(new FetchRoutes(service, isServer).byId()).add(new TimeRangeRoutes(service, isServer).byId());
+                api.add(new FetchRoutes(service, isServer).byId())
+                        .add(new TimeRangeRoutes(service, isServer).byId())
+                        .add(new HistogramRoutes(service, isServer).byId());
             case LOOKUP -> api.add(new OffsetLookupRoutes(service).byId());
             case TRANSACTIONS -> api.add(new TransactionRoutes(service).byId());
             case SCHEMAS -> api.add(RegistryRoutes.byId(service.schemas(), service.clusterId()));

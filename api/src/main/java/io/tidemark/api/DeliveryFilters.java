@@ -13,7 +13,6 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
-import java.util.Optional;
 
 /** Makes the filters of subscriptions by Lambda's rules, and those of replays by the rules of reads. Thread-safe. */
 public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Compiler {
@@ -28,7 +27,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
             QueryParameters fields =
                     QueryParameters.ofFields(JsonFieldReader.ofBody(conditions, RouteTable.RANGE_PARAMETERS)
                             .texts("", "filters"));
-            return ResultOrError.of(RangeFilters.of(PatternFilter.withoutWhere(fields), schemas, Optional.empty())
+            return ResultOrError.of(RangeFilters.of(PatternFilter.withoutWhere(fields), schemas)
                     .<RecordFilter>map(read -> delivered -> test(read, delivered.record()))
                     .orElse(RecordFilter.ALL));
         } catch (HttpErrorException e) {

@@ -11,31 +11,30 @@ import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Selects the records that meet all of the parameters {@code exact_key}, {@code key}, {@code filters} and {@code search}. Thread-safe. */
 record RangeFilters(List<RecordFilter> all) implements RecordFilter {
-    /** Returns the filter for one page; empty if none of the parameters is given. Only the last one takes records. */
-    static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas, Optional<RecordFilter> last) {
+    /** Returns the filter for one page; empty if none of the parameters is given. */
+    static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
         List<RecordFilter> all = Stream.of(
                         ExactKeyFilter.of(parameters),
                         KeyFilter.of(parameters, schemas),
                         PatternFilter.of(parameters, schemas),
-                        RecordSearch.of(parameters, schemas),
-                        last)
+                        RecordSearch.of(parameters, schemas))
                 .flatMap(Optional::stream)
                 .toList();
-        // A single filter keeps its id, which released page tokens depend on.
         return all.size() < 2 ? all.stream().findFirst() : Optional.of(new RangeFilters(all));
     }
 
     @Override
     public String id() {
-        return all.stream()
-                .map(RecordFilter::id)
-                .map(id -> id.length() + " " + id)
-                .collect(Collectors.joining());
+        return RecordFilter.joinIds(ids());
+    }
+
+    @Override
+    public List<String> ids() {
+        return all.stream().map(RecordFilter::id).toList();
     }
 
     @Override
@@ -55,11 +54,6 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
             together = together == Verdict.YES || verdict == Verdict.UNCOMPARED ? verdict : together;
         }
         return together;
-    }
-
-    @Override
-    public Verdict take(int partition, StoredRecord record, Verdict verdict) {
-        return all.getLast().take(partition, record, verdict);
     }
 
     @Override

@@ -106,8 +106,8 @@ final class PageToken {
                         query.order(),
                         query.follows(),
                         query.ignoresCase() ? ",caseless" : "",
-                        query.filter()
-                                .map(filter -> "," + filter.id().length() + "," + filter.id())
+                        query.contentId()
+                                .map(id -> "," + id.length() + "," + id)
                                 .orElse(""));
         return Bytes.concat(
                         List.of(Bytes.utf8(prefix + fields), query.contains().orElse(Bytes.EMPTY)))

@@ -464,16 +464,18 @@ final class PartitionScanner {
         }
     }
 
-    /** Adds a match to {@link #found}, and moves past the record. Returns false if the scanner's share is full. */
+    /** Keeps or aggregates a match, and moves past the record. Returns false if there is no room for it. */
     private boolean test(
             LogStretch current, StoredBatch batch, StoredRecord record, boolean isTooLarge, boolean isFirst) {
         Verdict verdict = matcher.test(batch, record, isTooLarge);
-        if ((verdict == Verdict.YES || verdict == Verdict.UNKNOWN)
-                && query.filter().isPresent()) {
-            verdict = query.filter().get().take(partition, record, verdict);
-        }
         if (verdict == Verdict.UNCOMPARED) {
             uncompared = matcher.add(uncompared, record);
+        } else if (verdict != Verdict.NO && query.aggregation().isPresent()) {
+            if (!query.aggregation().get().offer(partition, record, matchOf(verdict, isTooLarge))) {
+                budget.useUp();
+                unread = unread.startingAt(record.offset());
+                return false;
+            }
         } else if (verdict != Verdict.NO) {
             RangeRecord whole =
                     new RangeRecord(partition, record, batch.timestampType(), current.isAborted(batch), isTooLarge);
@@ -485,6 +487,13 @@ final class PartitionScanner {
         }
         unread = unread.after(record.offset(), record.offset());
         return true;
+    }
+
+    private static Aggregation.Match matchOf(Verdict verdict, boolean isTooLarge) {
+        if (verdict == Verdict.UNKNOWN) {
+            return Aggregation.Match.UNDECIDED;
+        }
+        return isTooLarge ? Aggregation.Match.WITHOUT_CONTENT : Aggregation.Match.WHOLE;
     }
 
     private boolean add(Match match, boolean isFirst) {

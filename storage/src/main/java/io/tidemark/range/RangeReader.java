@@ -177,7 +177,10 @@ final class RangeReader {
                 caughtUp,
                 records.isEmpty() && !caughtUp.isEmpty() ? pause() : Duration.ZERO,
                 start,
-                scanners.stream().map(PartitionScanner::uncompared).reduce(Uncompared.NONE, Uncompared::plus),
+                scanners.stream()
+                        .map(PartitionScanner::uncompared)
+                        .reduce(Uncompared.NONE, Uncompared::plus)
+                        .plus(query.aggregation().map(Aggregation::uncompared).orElse(Uncompared.NONE)),
                 // Splits would not know that a damaged partition has already had its turn.
                 cursors.stream().allMatch(PartitionCursor::isFinished) || collector.hasMetDamage()
                         ? OptionalLong.empty()

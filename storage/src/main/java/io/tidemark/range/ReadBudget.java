@@ -37,6 +37,11 @@ final class ReadBudget {
         spentBytes.addAndGet(bytes);
     }
 
+    /** Lets the call end as soon as it has advanced. */
+    void useUp() {
+        bytesLeft.set(0);
+    }
+
     long spentBytes() {
         return spentBytes.get();
     }

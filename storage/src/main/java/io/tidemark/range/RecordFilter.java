@@ -2,8 +2,10 @@ package io.tidemark.range;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A test that selects the records of one page of a time range. Several threads call it at once. */
 public interface RecordFilter {
@@ -25,6 +27,19 @@ public interface RecordFilter {
     /** Returns a text that differs between filters that select different records. A page token is bound to it. */
     String id();
 
+    /** Returns the ids of the filters that this one combines, or else its own id. */
+    default List<String> ids() {
+        return List.of(id());
+    }
+
+    /** Returns one id for several. A single id stays as it is, because stored page tokens depend on it. */
+    static String joinIds(List<String> ids) {
+        if (ids.size() == 1) {
+            return ids.getFirst();
+        }
+        return ids.stream().map(id -> id.length() + " " + id).collect(Collectors.joining());
+    }
+
     /** Returns whether the record is wanted. The answer must be right also after {@link #isSpent}. */
     boolean matches(StoredRecord record);
 
@@ -39,14 +54,6 @@ public interface RecordFilter {
             return Verdict.UNKNOWN;
         }
         return matches(record) ? Verdict.YES : Verdict.NO;
-    }
-
-    /**
-     * Gets each record of a read that may enter the page, and returns its final verdict. A filter that keeps all of them
-     * out of the page gets each record once, so it can add them up.
-     */
-    default Verdict take(int partition, StoredRecord record, Verdict verdict) {
-        return verdict;
     }
 
     /** Returns the value for which a record has got {@link Verdict#UNCOMPARED}. */

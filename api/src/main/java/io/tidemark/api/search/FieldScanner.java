@@ -59,8 +59,12 @@ final class FieldScanner {
     /** A key or value of the last record in which the fields could not be looked for. */
     Optional<Example> unread = Optional.empty();
 
-    /** A place on the path of a field. It leads to each later place, because one name can have dots. */
-    private record Place(List<FieldValue> fields, Map<String, Place> later) {}
+    /**
+     * A place on the path of a field. It leads to each later place, because one name can have dots.
+     *
+     * @param within the fields of this place and of all later ones
+     */
+    private record Place(String path, List<FieldValue> fields, List<FieldValue> within, Map<String, Place> later) {}
 
     FieldScanner(List<FieldValue> fields, RecordDecoder decoder) {
         this.fields = fields;
@@ -79,7 +83,12 @@ final class FieldScanner {
             }
         }
         Place place = new Place(
-                fields.stream().filter(field -> field.path.equals(path)).toList(), later);
+                path,
+                fields.stream().filter(field -> field.path.equals(path)).toList(),
+                fields.stream()
+                        .filter(field -> (field.path + ".").startsWith(path + "."))
+                        .toList(),
+                later);
         places.put(path, place);
         return place;
     }
@@ -177,8 +186,8 @@ final class FieldScanner {
         if (first == JsonToken.START_OBJECT) {
             scanObject(json, place, type, isElement);
         }
-        while (first == JsonToken.START_ARRAY && json.nextToken() != JsonToken.END_ARRAY) {
-            scan(json, place, type.element(), /* isElement= */ true);
+        if (first == JsonToken.START_ARRAY) {
+            scanArray(json, place, type);
         }
         for (int i = 0; i < place.fields().size(); i++) {
             FieldValue field = place.fields().get(i);
@@ -193,11 +202,24 @@ final class FieldScanner {
                         .utf8();
                 field.addSpelled(type.decode(whole).orElse(whole), ValueType.ANY);
             }
-            if ((steps += STEPS_PER_VALUE + field.total.digits()) > MAX_STEPS_PER_RECORD) {
+            if ((steps += STEPS_PER_VALUE + field.total().digits()) > MAX_STEPS_PER_RECORD) {
                 throw new StreamConstraintsException("the fields need too many steps for this record");
             }
         }
         return json;
+    }
+
+    private void scanArray(JsonParser json, Place place, ValueType type) throws IOException {
+        int elements = 0;
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            scan(json, place, type.element(), /* isElement= */ true);
+            elements++;
+        }
+        if (elements > 1) {
+            // An outer array ends later, and so replaces the inner ones.
+            Optional<String> path = Optional.of(place.path());
+            place.within().forEach(field -> field.array = path);
+        }
     }
 
     private void scanObject(JsonParser json, Place place, ValueType type, boolean isElement) throws IOException {

@@ -13,22 +13,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What one record has in one field of a {@link Summary}: either its numbers, or its values as they are. Used by one thread. */
-final class FieldValue {
+/** What one record has in one field of a {@link StatsFields}: either its numbers, or its values as they are. Used by one thread. */
+final class FieldValue implements StatsField {
     /** The most digits of a number, and its largest exponent. */
     private static final int MAX_DIGITS = 400;
 
-    /** A record whose values have more characters is too large. */
-    static final int MAX_CHARS = 100_000;
-
-    static final int MAX_NAME_CHARS = 1_000;
-
     final String path;
     final boolean isSummed;
-    Total total = Total.NONE;
-    Optional<Example> unread = Optional.empty();
-    long chars;
+    Optional<String> array = Optional.empty();
 
+    private final boolean keepsNumbers;
+    private final List<BigDecimal> numbers = new ArrayList<>();
+    private Total total = Total.NONE;
+    private Optional<Example> unread = Optional.empty();
+    private long chars;
     private final DecimalMark mark;
     private final List<Value> values = new ArrayList<>();
 
@@ -39,25 +37,10 @@ final class FieldValue {
         }
     }
 
-    /** @param digits the most that one of the numbers has, with the zeros of its exponent */
-    record Total(long count, BigDecimal sum, BigDecimal min, BigDecimal max, int digits) {
-        static final Total NONE = new Total(0, BigDecimal.ZERO, BigDecimal.ZERO, BigDecimal.ZERO, 0);
-
-        Total plus(Total more) {
-            return count == 0 || more.count == 0
-                    ? (count == 0 ? more : this)
-                    : new Total(
-                            count + more.count,
-                            sum.add(more.sum),
-                            min.min(more.min),
-                            max.max(more.max),
-                            Math.max(digits, more.digits));
-        }
-    }
-
-    FieldValue(String name, boolean isSummed, DecimalMark mark) {
+    FieldValue(String name, Use use, DecimalMark mark) {
         this.path = Condition.fullPath(name);
-        this.isSummed = isSummed;
+        this.isSummed = use != Use.VALUE;
+        this.keepsNumbers = use == Use.NUMBERS;
         this.mark = mark;
     }
 
@@ -65,7 +48,34 @@ final class FieldValue {
         total = Total.NONE;
         unread = Optional.empty();
         chars = 0;
+        array = Optional.empty();
         values.clear();
+        numbers.clear();
+    }
+
+    @Override
+    public Total total() {
+        return total;
+    }
+
+    @Override
+    public List<BigDecimal> numbers() {
+        return numbers;
+    }
+
+    @Override
+    public Optional<Example> notANumber() {
+        return unread;
+    }
+
+    @Override
+    public Optional<String> array() {
+        return array;
+    }
+
+    @Override
+    public long chars() {
+        return chars;
     }
 
     /** @param spelling JSON, or a string in quotes but without escapes */
@@ -93,12 +103,23 @@ final class FieldValue {
         String text = value.text();
         BigDecimal number = number(value, type);
         if (number != null) {
-            total = total.plus(new Total(1, number, number, number, number.precision() + Math.abs(number.scale())));
+            Total single = Total.of(number);
+            total = total.plus(single);
+            if (keepsNumbers) {
+                keep(number, single.digits());
+            }
         } else if (!text.isBlank()
                 && (value.isQuoted() || !List.of("null", "[]", "{}").contains(text))) {
             boolean needsMark = mark == DecimalMark.UNNAMED && DecimalMark.isNeededFor(text);
             Example example = new Example(path, text, needsMark ? Example.DECIMAL_MARK : "number");
             unread = needsMark || unread.isEmpty() ? Optional.of(example) : unread;
+        }
+    }
+
+    private void keep(BigDecimal number, int digits) {
+        chars += digits + 3;
+        if (chars <= MAX_CHARS) {
+            numbers.add(number);
         }
     }
 
@@ -122,9 +143,8 @@ final class FieldValue {
         }
     }
 
-    /** Returns the name of the record's group. A text stays as it is, and all else has only one spelling there. */
-    @Nullable
-    String name() {
+    @Override
+    public @Nullable String name() {
         if (values.size() == 1 && values.get(0).isQuoted()) {
             return values.get(0).text();
         }
@@ -142,7 +162,7 @@ final class FieldValue {
 
     private String nameOfScalar(Value value) {
         BigDecimal number = value.isQuoted() ? null : number(value, ValueType.ANY);
-        return number == null ? value.json() : text(number);
+        return number == null ? value.json() : Total.text(number);
     }
 
     /** Returns compact JSON in which objects are sorted. It stops as soon as the name is too long. */
@@ -166,14 +186,10 @@ final class FieldValue {
                 : parts.stream().sorted().collect(Collectors.joining(",", "{", "}"));
     }
 
-    /** Several values, as of a repeated name or of {@code items.sku}, become an array. */
-    String json() {
+    @Override
+    public String json() {
         return values.size() > 1
                 ? values.stream().map(Value::json).collect(Collectors.joining(",", "[", "]"))
                 : values.isEmpty() ? "null" : values.get(0).json();
-    }
-
-    static String text(BigDecimal number) {
-        return (number.scale() > 0 ? number.stripTrailingZeros() : number).toPlainString();
     }
 }

@@ -3,11 +3,12 @@ package io.tidemark.api.search;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RangePageJson;
-import io.tidemark.api.search.FieldValue.Total;
+import io.tidemark.api.search.StatsField.Use;
 import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.range.Aggregation;
 import io.tidemark.range.CalendarBuckets;
 import io.tidemark.range.RangePage.LostOffsets;
-import io.tidemark.range.RecordFilter;
+import io.tidemark.range.Uncompared;
 import io.tidemark.range.Uncompared.Example;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordDecoder;
@@ -22,11 +23,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adds up the records that the other filters of one page select. No record enters the page, so its token never steps back
- * before an added one. The page must have the order PARTITION, in which one thread calls it at a time, with rising offsets.
- */
-public final class Summary implements RecordFilter, AutoCloseable {
+/** Aggregates the records of one page in groups. */
+public final class Summary implements Aggregation, AutoCloseable {
     private static final int MAX_FIELDS = 10;
     private static final int MAX_FIELD_CHARS = 200;
 
@@ -44,10 +42,10 @@ public final class Summary implements RecordFilter, AutoCloseable {
 
     private final String id;
     private final Optional<CalendarBuckets> units;
-    private final List<FieldValue> names;
-    private final List<FieldValue> numbers;
-    private final List<FieldValue> lasts;
-    private final FieldScanner scanner;
+    private final List<StatsField> names;
+    private final List<StatsField> numbers;
+    private final List<StatsField> lasts;
+    private final StatsFields fields;
     private final long maxBytes;
     /** By the start of a unit, or null. Then by the list of names; a single name is faster without a list. */
     private final Map<@Nullable Long, Map<@Nullable Object, Group>> groups = new HashMap<>();
@@ -55,6 +53,7 @@ public final class Summary implements RecordFilter, AutoCloseable {
     private final List<LostOffsets> tooLarge = new ArrayList<>();
     private final long[] withoutNumber = new long[MAX_FIELDS];
     private Optional<Example> unread = Optional.empty();
+    private Uncompared uncompared = Uncompared.NONE;
     private long sizeBytes;
     private long spareBytes;
     private Map<@Nullable Object, Group> inUnit = new HashMap<>();
@@ -80,25 +79,25 @@ public final class Summary implements RecordFilter, AutoCloseable {
             RecordDecoder decoder) {
         this.units = units;
         this.maxBytes = maxBytes;
-        this.names = fields(stats, "group_by", mark);
-        this.numbers = fields(stats, "numbers", mark);
-        this.lasts = fields(stats, "last", mark);
-        this.scanner = new FieldScanner(
-                Stream.of(names, numbers, lasts).flatMap(List::stream).toList(), decoder);
+        StatsFields.Builder wanted = new StatsFields.Builder(mark);
+        this.names = fields(stats, "group_by", wanted);
+        this.numbers = fields(stats, "numbers", wanted);
+        this.lasts = fields(stats, "last", wanted);
+        this.fields = wanted.build(decoder);
         this.id = "STATS " + units.map(CalendarBuckets::id).orElse("") + mark
                 + Stream.of("group_by", "numbers", "last")
                         .map(list -> stats.list(list, MAX_FIELDS))
                         .toList();
     }
 
-    private static List<FieldValue> fields(JsonFieldReader stats, String list, DecimalMark mark) {
+    private static List<StatsField> fields(JsonFieldReader stats, String list, StatsFields.Builder wanted) {
         return stats.list(list, MAX_FIELDS).stream()
                 .map(name -> Optional.ofNullable(name.textValue())
                         .filter(text -> !text.isEmpty() && text.length() <= MAX_FIELD_CHARS)
                         .filter(text -> text.chars().filter(c -> c == '.').count() <= MAX_FIELD_DOTS)
                         .orElseThrow(
                                 () -> stats.invalid(list, "needs names of 1 to 200 characters, with at most 20 dots")))
-                .map(name -> new FieldValue(name, list.equals("numbers"), mark))
+                .map(name -> wanted.add(name, list.equals("numbers") ? Use.TOTAL : Use.VALUE))
                 .toList();
     }
 
@@ -108,19 +107,12 @@ public final class Summary implements RecordFilter, AutoCloseable {
     }
 
     @Override
-    public boolean matches(StoredRecord record) {
-        return true;
-    }
-
-    @Override
-    public Verdict test(StoredRecord record, boolean isTooLarge) {
-        return isTooLarge && names.size() + numbers.size() + lasts.size() > 0 ? Verdict.UNKNOWN : Verdict.YES;
-    }
-
-    @Override
-    public Verdict take(int partition, StoredRecord record, Verdict verdict) {
-        boolean isRead = verdict == Verdict.YES && scanner.read(record);
-        unread = verdict == Verdict.YES ? scanner.unread : Optional.empty();
+    public boolean offer(int partition, StoredRecord record, Match match) {
+        if (sizeBytes >= maxBytes || missingBytes() > 0) {
+            return false;
+        }
+        boolean isRead = fields.read(record, match);
+        unread = fields.unread();
         if (!isRead || !add(partition, record)) {
             tooLarge.add(new LostOffsets(partition, record.offset(), record.offset() + 1));
             sizeBytes += PART_BYTES;
@@ -128,7 +120,10 @@ public final class Summary implements RecordFilter, AutoCloseable {
         }
         long missing = missingBytes();
         spareBytes += missing > 0 && WorkMemory.PROCESS.tryTakeSpare(missing + STEP_BYTES) ? missing + STEP_BYTES : 0;
-        return unread.isPresent() ? Verdict.UNCOMPARED : Verdict.NO;
+        if (unread.isPresent()) {
+            uncompared = uncompared.plus(new Uncompared(1, unread));
+        }
+        return true;
     }
 
     private long missingBytes() {
@@ -140,16 +135,16 @@ public final class Summary implements RecordFilter, AutoCloseable {
         @Nullable String[] key = new String[names.size()];
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i).name();
-            if (names.get(i).chars > FieldValue.MAX_CHARS
-                    || (name != null && name.length() > FieldValue.MAX_NAME_CHARS)) {
+            if (names.get(i).chars() > StatsField.MAX_CHARS
+                    || (name != null && name.length() > StatsField.MAX_NAME_CHARS)) {
                 return false;
             }
             key[i] = name;
         }
         long lastChars = lasts.isEmpty()
                 ? 0
-                : lasts.stream().mapToLong(field -> field.chars + 2).sum();
-        if (lastChars > FieldValue.MAX_CHARS) {
+                : lasts.stream().mapToLong(field -> field.chars() + 2).sum();
+        if (lastChars > StatsField.MAX_CHARS) {
             return false;
         }
         Group group = groupsAt(record.timestampMs())
@@ -162,15 +157,15 @@ public final class Summary implements RecordFilter, AutoCloseable {
         }
         for (int i = 0; i < numbers.size(); i++) {
             Total before = group.totals[i];
-            group.totals[i] = before.plus(numbers.get(i).total);
+            group.totals[i] = before.plus(numbers.get(i).total());
             // The sum can have the digits of both extremes.
             sizeBytes += 4L * (group.totals[i].digits() - before.digits());
-            withoutNumber[i] += numbers.get(i).total.count() == 0 ? 1 : 0;
-            Optional<Example> other = numbers.get(i).unread;
+            withoutNumber[i] += numbers.get(i).total().count() == 0 ? 1 : 0;
+            Optional<Example> other = numbers.get(i).notANumber();
             unread = unread.isEmpty() || other.filter(Example::needsDecimalMark).isPresent() ? other : unread;
         }
         if (!lasts.isEmpty() && record.timestampMs() >= group.last.timeMs()) {
-            List<String> values = lasts.stream().map(FieldValue::json).toList();
+            List<String> values = lasts.stream().map(StatsField::json).toList();
             sizeBytes -= group.last.bytes();
             group.last = new Last(record.timestampMs(), partition, record.offset(), values, bytesOf(values));
             sizeBytes += group.last.bytes();
@@ -205,13 +200,8 @@ public final class Summary implements RecordFilter, AutoCloseable {
     }
 
     @Override
-    public Optional<Example> uncomparedIn(StoredRecord record) {
-        return unread;
-    }
-
-    @Override
-    public boolean isSpent() {
-        return sizeBytes >= maxBytes || missingBytes() > 0;
+    public Uncompared uncompared() {
+        return uncompared;
     }
 
     /** Writes its fields of the page. */
@@ -245,9 +235,9 @@ public final class Summary implements RecordFilter, AutoCloseable {
             json.writeStartObject();
             json.writeNumberField("count", total.count());
             if (total.count() > 0) {
-                json.writeStringField("sum", FieldValue.text(total.sum()));
-                json.writeStringField("min", FieldValue.text(total.min()));
-                json.writeStringField("max", FieldValue.text(total.max()));
+                json.writeStringField("sum", Total.text(total.sum()));
+                json.writeStringField("min", Total.text(total.min()));
+                json.writeStringField("max", Total.text(total.max()));
             }
             json.writeEndObject();
         }

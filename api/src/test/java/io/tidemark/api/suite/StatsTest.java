@@ -172,7 +172,7 @@ abstract class StatsTest {
 
     @Test
     void recordWhoseNumbersNeedTooMuchTimeIsTooLarge() {
-        append("{'a':[" + "1e400,1e-400,".repeat(10_000) + "1]}", "{'a':[" + "1,".repeat(99_999) + "1]}");
+        append("{'a':[" + "1e400,1e-400,".repeat(30_000) + "1]}", "{'a':[" + "1,".repeat(99_999) + "1]}");
 
         JsonNode page = ask("'stats':{'numbers':[" + "'a',".repeat(9) + "'a']}");
 

@@ -1,0 +1,113 @@
+package io.tidemark.api;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.QueryParameters;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.RangePageJson;
+import io.tidemark.range.Histogram;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.range.RangeSelection;
+import io.tidemark.range.SplitPlan;
+import io.tidemark.range.TimeRangeService;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.schemas.registry.SchemaLookup;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/** The HTTP operation that counts the records of a topic in buckets of time. */
+final class HistogramRoutes {
+    private static final long DEFAULT_BUCKETS = 40;
+
+    private final TimeRangeService ranges;
+    private final SchemaLookup schemas;
+    private final SplitReplies splitReplies;
+
+    HistogramRoutes(HandlerDependencies service, boolean isServer) {
+        this.ranges = service.tidemark().ranges();
+        this.schemas = service.schemas().lookup();
+        this.splitReplies = new SplitReplies(service, isServer);
+    }
+
+    Map<String, RouteHandler> byId() {
+        return Map.of("getHistogram", this::histogram);
+    }
+
+    private ApiReply histogram(ApiRequest request) {
+        QueryParameters parameters = RangeParameters.filled(request.query());
+        return RangeParameters.atLevel(
+                request, parameters, Optional.empty(), selection -> histogram(request, parameters, selection));
+    }
+
+    private ApiReply histogram(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
+        long buckets = parameters.number("buckets", 1, Histogram.MAX_BUCKETS).orElse(DEFAULT_BUCKETS);
+        Optional<ChronoUnit> unit = parameters.choice("by", RangeParameters.UNITS);
+        if (unit.isPresent() && parameters.text("buckets").isPresent()) {
+            throw parameters.invalid("by", "decides the number of buckets: leave out buckets");
+        }
+        if (unit.isEmpty() && parameters.text("zone").isPresent()) {
+            throw parameters.invalid("zone", "needs a unit, such as by=day");
+        }
+        RangeQuery query =
+                RangeParameters.query(parameters, selection, RangeQuery.Order.PARTITION, /* follows= */ false, schemas);
+        Optional<String> pageToken = parameters.text("page_token");
+        Optional<SplitPlan.Limits> splits = RangeParameters.splitLimits(request, parameters);
+        if (splits.isPresent()) {
+            SplitPlan plan = HttpErrorConverter.valueOf(
+                    unit.isPresent()
+                            ? ranges.plan(query, unit.get(), zone(parameters), pageToken, splits.get())
+                            : ranges.plan(query, (int) buckets, pageToken, splits.get()));
+            return ApiReply.json(
+                    200,
+                    splitReplies.withSplits(
+                            json(request, plan.counted().orElseThrow()).put("exact", false), plan));
+        }
+        if (parameters.text("limit").isPresent()) {
+            throw parameters.invalid(
+                    "limit", "is the number of splits, and needs split_bytes: a histogram counts all records");
+        }
+        RequestDeadline deadline = request.invocation().deadline();
+        LongConsumer searched = request.invocation().beginSearch();
+        Histogram histogram = HttpErrorConverter.valueOf(
+                unit.isPresent()
+                        ? ranges.histogram(query, unit.get(), zone(parameters), pageToken, deadline, searched)
+                        : ranges.histogram(query, (int) buckets, pageToken, deadline, searched));
+        return ApiReply.json(200, json(request, histogram));
+    }
+
+    private ObjectNode json(ApiRequest request, Histogram histogram) {
+        ObjectNode json =
+                StrictJsonMapper.object().put("kind", "KafkaRecordHistogram").put("exact", histogram.isExact());
+        histogram.nextToken().ifPresent(token -> json.put("next_page_token", token));
+        histogram
+                .readBytes()
+                .ifPresent(bytes -> json.put("max_parallel", splitReplies.offeredWidth(request, histogram.readBytes()))
+                        .put("read_bytes", bytes));
+        if (histogram.uncompared().count() > 0) {
+            json.set("uncompared", RangePageJson.uncompared(histogram.uncompared()));
+        }
+        if (!histogram.heldBack().isEmpty()) {
+            json.set("held_back", RangePageJson.heldBack(histogram.heldBack()));
+        }
+        ArrayNode data = json.putArray("data");
+        histogram
+                .buckets()
+                .forEach(bucket -> data.addObject()
+                        .put("from", bucket.fromMs())
+                        .put("to", bucket.toMs())
+                        .put("at_least", bucket.atLeast())
+                        .put("at_most", bucket.atMost()));
+        return json;
+    }
+
+    private static ZoneId zone(QueryParameters parameters) {
+        return RangeParameters.zone(parameters, parameters.text("zone").orElse("UTC"));
+    }
+}

@@ -1,0 +1,144 @@
+package io.tidemark.api;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.QueryParameters;
+import io.tidemark.api.json.ListOffsetsJson;
+import io.tidemark.api.json.TimestampParser;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.range.RangeSelection;
+import io.tidemark.range.SplitPlan;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.ErrorName;
+import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.topic.ZoneNames;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Reads the parameters that reads, stats and histograms have in common. */
+final class RangeParameters {
+    /** The search of each partition keeps a copy of a text whose letter case is ignored. */
+    private static final int MAX_CASELESS_BYTES = 1_000;
+
+    static final Map<String, ChronoUnit> UNITS = Map.of(
+            "minute", ChronoUnit.MINUTES,
+            "hour", ChronoUnit.HOURS,
+            "day", ChronoUnit.DAYS,
+            "week", ChronoUnit.WEEKS,
+            "month", ChronoUnit.MONTHS,
+            "year", ChronoUnit.YEARS);
+
+    private RangeParameters() {}
+
+    /** An empty key is a key. To take it for none would answer with the records of all keys. */
+    static QueryParameters filled(QueryParameters parameters) {
+        // An unset variable must not select all records. A token says what its read selects.
+        for (String name : List.of("search", "contains", "where", "filters")) {
+            if (parameters.text(name).equals(Optional.of(""))
+                    && parameters.text("page_token").orElse("").isEmpty()) {
+                throw parameters.invalid(name, "is empty. To read without it, leave it out");
+            }
+        }
+        return PatternFilter.withoutWhere(parameters.withoutEmptyValues(/* except...= */ "key", "exact_key"));
+    }
+
+    /**
+     * Runs a request with its selection. Without an isolation level, it reads committed records. But page tokens never
+     * expire, and each continues with its own level.
+     *
+     * @param zone the time zone of a {@code from} or {@code to} that has no offset
+     */
+    static ApiReply atLevel(
+            ApiRequest request,
+            QueryParameters parameters,
+            Optional<ZoneId> zone,
+            Function<RangeSelection, ApiReply> answer) {
+        Optional<IsolationLevel> named = parameters.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS);
+        // Notes of loads hold tokens for their own topic. Each release must accept them, also after a way back.
+        boolean isNotes = request.topic().value().equals("tidemark-loads");
+        try {
+            return answer.apply(selection(
+                    request,
+                    parameters,
+                    zone,
+                    named.orElse(isNotes ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED)));
+        } catch (HttpErrorException first) {
+            if (named.isPresent() || !refusesToken(first)) {
+                throw first;
+            }
+            try {
+                return answer.apply(selection(request, parameters, zone, IsolationLevel.READ_UNCOMMITTED));
+            } catch (HttpErrorException second) {
+                throw refusesToken(second) ? first : second;
+            }
+        }
+    }
+
+    private static boolean refusesToken(HttpErrorException refusal) {
+        return ErrorName.PAGE_TOKEN_REFUSED
+                .name()
+                .equals(refusal.problem().fields().get("error_name"));
+    }
+
+    private static RangeSelection selection(
+            ApiRequest request, QueryParameters parameters, Optional<ZoneId> zone, IsolationLevel level) {
+        Optional<Long> from = parameters.text("from").map(_ -> TimestampParser.required(parameters, "from", zone));
+        Optional<Long> to = parameters.text("to").map(_ -> TimestampParser.required(parameters, "to", zone));
+        if (from.isPresent() && to.isPresent() && to.get() < from.get()) {
+            throw HttpErrorException.badRequest("The range ends before it begins: from is "
+                    + Instant.ofEpochMilli(from.get()) + ", and to is " + Instant.ofEpochMilli(to.get()) + ".");
+        }
+        return new RangeSelection(request.topic(), Set.copyOf(parameters.numbers("partition")), from, to, level);
+    }
+
+    /** Returns the query for one page. */
+    static RangeQuery query(
+            QueryParameters parameters,
+            RangeSelection selection,
+            RangeQuery.Order order,
+            boolean follows,
+            SchemaLookup schemas) {
+        Optional<Bytes> contains = parameters.text("contains").map(Bytes::utf8);
+        boolean ignoresCase = parameters.flag("ignore_case");
+        if (ignoresCase && contains.orElse(Bytes.EMPTY).size() > MAX_CASELESS_BYTES) {
+            throw parameters.invalid(
+                    "contains", "can have " + MAX_CASELESS_BYTES + " bytes with ignore_case: search for a part of it");
+        }
+        return new RangeQuery(
+                selection,
+                contains,
+                order,
+                follows,
+                ignoresCase,
+                RangeFilters.of(parameters, schemas),
+                parameters.withSpaces("contains").map(Bytes::utf8));
+    }
+
+    static Optional<SplitPlan.Limits> splitLimits(ApiRequest request, QueryParameters parameters) {
+        long limit = parameters.number("limit", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE);
+        return parameters
+                .number("split_bytes", 1, Long.MAX_VALUE)
+                .map(bytes -> new SplitPlan.Limits(
+                        bytes,
+                        (int) Math.min(limit, SplitPlan.MAX_SPLITS),
+                        request.invocation().deadline()));
+    }
+
+    static ZoneId zone(QueryParameters parameters, String name) {
+        try {
+            return ZoneNames.find(name);
+        } catch (DateTimeException _) {
+            throw parameters.invalid(
+                    "zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00");
+        }
+    }
+}

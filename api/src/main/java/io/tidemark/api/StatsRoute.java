@@ -1,0 +1,93 @@
+package io.tidemark.api;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.QueryParameters;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.api.json.RangePageJson;
+import io.tidemark.api.json.RecordJson;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.api.search.Summary;
+import io.tidemark.range.CalendarBuckets;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangePage;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.range.RangeSelection;
+import io.tidemark.range.SplitPlan;
+import io.tidemark.range.TimeRangeService;
+import io.tidemark.schemas.record.RecordDecoder;
+import io.tidemark.schemas.registry.SchemaLookup;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles a read with the parameter {@code stats}, whose pages have groups in place of records. */
+final class StatsRoute {
+    private static final int MAX_GROUPS_BYTES = 4 << 20;
+
+    private final TimeRangeService ranges;
+    private final SchemaLookup schemas;
+    private final SplitReplies splitReplies;
+
+    StatsRoute(HandlerDependencies service, boolean isServer) {
+        this.ranges = service.tidemark().ranges();
+        this.schemas = service.schemas().lookup();
+        this.splitReplies = new SplitReplies(service, isServer);
+    }
+
+    ApiReply handle(ApiRequest request, QueryParameters parameters) {
+        Optional<ZoneId> zone = question(parameters).text("zone").map(name -> RangeParameters.zone(parameters, name));
+        return RangeParameters.atLevel(
+                request, parameters, zone, selection -> aggregate(request, parameters, selection));
+    }
+
+    private ApiReply aggregate(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
+        Optional<SplitPlan.Limits> splits = RangeParameters.splitLimits(request, parameters);
+        boolean isLimited = splits.isEmpty() && parameters.text("limit").isPresent();
+        boolean waits =
+                parameters.flag("follow") || parameters.text("max_wait_ms").isPresent();
+        if (request.answerType() != MediaType.JSON || isLimited || waits) {
+            throw parameters.invalid(
+                    "stats", "adds up all stored records: accept JSON, and leave out follow, max_wait_ms and limit");
+        }
+        try (Summary summary = summary(parameters)) {
+            RangeQuery query = RangeParameters.query(parameters, selection, RangeQuery.Order.PARTITION, false, schemas)
+                    .into(summary);
+            if (splits.isPresent()) {
+                return splitReplies.plan(request, parameters, query, splits.get());
+            }
+            RangePageJson json = new RangePageJson(RecordJson.of(parameters), schemas);
+            PageLimits limits =
+                    json.limits(Integer.MAX_VALUE, request.invocation().deadline());
+            RangePage page = HttpErrorConverter.valueOf(ranges.read(
+                    query,
+                    parameters.text("page_token"),
+                    limits,
+                    request.invocation().beginSearch()));
+            int maxParallel = splitReplies.offeredWidth(request, page.readBytes());
+            return ApiReply.json(200, json.page(page, false, maxParallel, false, summary::write));
+        }
+    }
+
+    private static JsonFieldReader question(QueryParameters parameters) {
+        String json = parameters.formText("stats").orElse("{}");
+        if (!StrictJsonMapper.isJson(json, 0)) {
+            throw parameters.invalid("stats", "is not JSON: give an object such as {\"numbers\":[\"temp\"]}");
+        }
+        return JsonFieldReader.of(
+                "stats", StrictJsonMapper.read(json), List.of("by", "zone", "group_by", "numbers", "last"));
+    }
+
+    private Summary summary(QueryParameters parameters) {
+        JsonFieldReader stats = question(parameters);
+        ZoneId zone = RangeParameters.zone(parameters, stats.text("zone").orElse("UTC"));
+        Optional<CalendarBuckets> units =
+                stats.choice("by", RangeParameters.UNITS).map(unit -> new CalendarBuckets(unit, zone));
+        long maxBytes = Math.min(
+                MAX_GROUPS_BYTES,
+                parameters.number("max_bytes", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE));
+        return new Summary(stats, units, PatternFilter.mark(parameters), maxBytes, new RecordDecoder(schemas));
+    }
+}
