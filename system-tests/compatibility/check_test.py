@@ -103,7 +103,6 @@ JAVA = {
     "Tidemark": """public class Tidemark {
         public Result fetch(Request request, Store store) { return null; }
         public java.util.List<String> names() { return null; }
-        public Internal prefetcher() { return null; }
         public void restored() {}
     }""",
     "Request": "public record Request(long offset) {}",
@@ -114,11 +113,11 @@ JAVA = {
 }
 
 JAVA_TYPES = """# a comment
-io.tidemark.Batches
-io.tidemark.Request
-io.tidemark.Result
-io.tidemark.Store
-io.tidemark.Tidemark
+io.tidemark.client.Batches
+io.tidemark.client.Request
+io.tidemark.client.Result
+io.tidemark.client.Store
+io.tidemark.client.Tidemark
 """
 
 
@@ -286,7 +285,7 @@ class CompatibilityTest(unittest.TestCase):
 
     def test_java_additions_and_internal_changes_are_accepted(self) -> None:
         breaks = self.java_breaks(
-            ("Tidemark", "public Internal prefetcher() { return null; }", "public void added() {}"),
+            ("Tidemark", "public void restored", "public void added() {} public void restored"),
             ("Request", "offset) {}", "offset, int limit) { public Request(long offset) { this(offset, 1); } }"),
             ("Store", "void put();", "void put(); default void scan() {}"),
             ("Internal", "run", "start"),
@@ -298,14 +297,14 @@ class CompatibilityTest(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             built = build(Path(folder, "new"), sources)
             (message,) = java_api.differences_from_list(built, JAVA_TYPES)
-            self.assertRegex(message, r"^io\.tidemark\.Internal .* add it to system-tests/compatibility/java-types\.txt")
-            self.assertEqual(java_api.differences_from_list(built, JAVA_TYPES + "io.tidemark.Internal\n"), [])
+            self.assertRegex(message, r"^io\.tidemark\.client\.Internal .* add it to system-tests/compatibility/java-types\.txt")
+            self.assertEqual(java_api.differences_from_list(built, JAVA_TYPES + "io.tidemark.client.Internal\n"), [])
 
     def test_listed_java_type_that_cannot_be_reached_fails(self) -> None:
         with tempfile.TemporaryDirectory() as folder:
             built = build(Path(folder, "new"), java_with(("Tidemark", ", Store store", "")))
             (message,) = java_api.differences_from_list(built, JAVA_TYPES)
-            self.assertIn("io.tidemark.Store can no longer be reached", message)
+            self.assertIn("io.tidemark.client.Store can no longer be reached", message)
 
     def test_listed_break_with_its_step_in_the_changelog_passes(self) -> None:
         self.assertEqual(intended_breaks.problems(["gone: --old"], INTENDED, CHANGELOG, "2.0.0"), [])
@@ -349,7 +348,7 @@ def java_with(*changes: tuple[str, str, str]) -> dict[str, str]:
 def build(folder: Path, sources: dict[str, str]) -> Path:
     (folder / "lib").mkdir(parents=True)
     for name, source in sources.items():
-        (folder / f"{name}.java").write_text(f"package io.tidemark; {source}", encoding="utf-8")
+        (folder / f"{name}.java").write_text(f"package io.tidemark.client; {source}", encoding="utf-8")
     javac = [java_api.tool("javac"), "-J-XX:TieredStopAtLevel=1", "-d", ".", *(f"{name}.java" for name in sources)]
     subprocess.run(javac, cwd=folder, check=True)
     subprocess.run([java_api.tool("jar"), "-cf", "lib/tidemark-all.jar", "io"], cwd=folder, check=True)

@@ -13,42 +13,16 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 LIST = HERE / "java-types.txt"
 
+CLIENT = "io.tidemark.client.Tidemark"
 ENTRANCES = {
-    "io.tidemark.Tidemark",
-    "io.tidemark.store.embedded.EmbeddedStore",
-    "io.tidemark.store.aws.AwsStores",
     "io.tidemark.testing.TidemarkServer",
-    "io.tidemark.client.Tidemark",
+    CLIENT,
     # No signature has these.
     "io.tidemark.client.ConflictException",
     "io.tidemark.client.IdempotencyKeyReusedException",
     "io.tidemark.client.RejectException",
     "io.tidemark.client.WriteException",
 }
-# Methods of Tidemark that only the server uses.
-PLUMBING = (
-    "prefetcher()",
-    "ranges()",
-    "memoryPools()",
-    "userKeys()",
-    "conditionalWrites()",
-    "erasures()",
-    "keyIndexes()",
-    "maintenance()",
-    "servers()",
-    "quotas()",
-    "internalTopicWriter()",
-    "newRecords()",
-    "listOffsetsAtOnce(io.tidemark.log.ListOffsetsRequest)",
-    "useSchemas(java.util.function.Function,java.util.function.Supplier)",
-    "useFilters(io.tidemark.delivery.RecordFilter$Compiler)",
-    "registryStore()",
-    "groups()",
-    "queues()",
-    "queueFunctions()",
-    "newIntervalWriter(java.util.concurrent.Executor)",
-)
-LAYOUT = "io.tidemark.layout."
 
 
 def breaks(old: Path, new: Path) -> list[str]:
@@ -58,7 +32,6 @@ def breaks(old: Path, new: Path) -> list[str]:
         *("--old", ";".join(own_jars(old)), "--old-classpath", class_path(old)),
         *("--new", ";".join(own_jars(new)), "--new-classpath", class_path(new)),
         *("--include", ";".join(sorted(promised_types(old)))),
-        *("--exclude", ";".join(f"io.tidemark.Tidemark#{method}" for method in PLUMBING)),
         *("--only-modified", "--no-annotations"),
         *("--error-on-binary-incompatibility", "--error-on-source-incompatibility"),
     ]
@@ -93,8 +66,8 @@ def promised_types(build: Path) -> set[str]:
         with zipfile.ZipFile(jar) as archive:
             known |= {name[: -len(".class")].replace("/", ".") for name in archive.namelist() if name.endswith(".class")}
     declarations = public_types(javap(build, "-protected", known))
-    if "io.tidemark.Tidemark" not in declarations:
-        raise SystemExit(f"compatibility: {build} has no public class Tidemark")
+    if CLIENT not in declarations:
+        raise SystemExit(f"compatibility: {build} has no public class {CLIENT}")
     abstract = {name for name, text in declarations.items() if re.match(r"public (interface|abstract) ", text)}
     subclasses = permitted_subclasses(javap(build, "-verbose", abstract))
     promised: set[str] = set()
@@ -110,16 +83,10 @@ def promised_types(build: Path) -> set[str]:
 def types_to_follow(name: str, declaration: str) -> set[str]:
     """Returns the types in the signatures of a type, without those that only Tidemark itself needs."""
     lines = declaration.splitlines()
-    if name == "io.tidemark.Tidemark":
-        lines = [line for line in lines if not any(f" {method.partition('(')[0]}(" in line for method in PLUMBING)]
-    elif name not in ENTRANCES and "extends java.lang.Record" not in lines[0]:
-        # A program gets a service such as TopicAdmin from Tidemark, and never sees the parts in its constructor.
+    if name not in ENTRANCES and "extends java.lang.Record" not in lines[0]:
+        # A program gets a service such as Topic from the client, and never sees the parts in its constructor.
         lines = [line for line in lines if f" {name}(" not in line]
-    found = set(re.findall(r"io\.tidemark[\w.$]*\w", "\n".join(lines)))
-    if name.startswith(LAYOUT):
-        # A program reads a few stored values, such as Subscription. The rest of the layout is internal.
-        return {other for other in found if not other.startswith(LAYOUT) or other.split("$")[0] == name.split("$")[0]}
-    return found
+    return set(re.findall(r"io\.tidemark[\w.$]*\w", "\n".join(lines)))
 
 
 def javap(build: Path, option: str, names: set[str]) -> str:

@@ -23,9 +23,6 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 sources=("$shared"/{ReleaseApi,SampleWriter,Answers}.java "$here/$writer.java")
-if [ "$name" != layout-1 ]; then
-  sources+=("$shared/JavaApi.java")
-fi
 javac -proc:none -cp "$class_path" -sourcepath "$here" -d "$work/classes" "${sources[@]}"
 mkdir "$work/sample"
 java -cp "$work/classes:$class_path" "$writer" "$work/sample" "$@"

@@ -28,10 +28,11 @@ class ArchitectureTest {
     private static final String ROOT = "io.tidemark";
 
     private static final List<String> LOG =
-            packages("concurrent record topic producer registry.subject queue.group store layout partition"
-                    + " partition.keyindex transaction produce.pacing produce log delivery.subscription admin table"
-                    + " sweep maintenance.compaction maintenance");
+            packages("common concurrent record topic producer registry.subject queue.group store store.retry layout"
+                    + " partition partition.keyindex transaction produce.pacing produce log delivery.subscription"
+                    + " admin table sweep maintenance.compaction maintenance");
     private static final List<String> ADAPTERS = packages("store.aws store.embedded store.metered");
+    private static final List<String> USED_BY_ADAPTERS = packages("common concurrent record store store.retry");
     private static final List<String> BUILT_ON_THE_LOG =
             packages("range cluster cluster.cost cluster.access registry delivery queue queue.function");
     private static final List<String> TOOLS_OF_OPERATORS = packages("ops.migration ops.audit ops.copy ops.repair");
@@ -228,8 +229,7 @@ class ArchitectureTest {
         for (String adapter : ADAPTERS) {
             List<String> others = Stream.of(ORDER, ADAPTERS, List.of(ROOT))
                     .flatMap(List::stream)
-                    .filter(name -> !List.of(adapter, ROOT + ".concurrent", ROOT + ".record", ROOT + ".store")
-                            .contains(name))
+                    .filter(name -> !name.equals(adapter) && !USED_BY_ADAPTERS.contains(name))
                     .toList();
             rules.add(ArchitectureRules.ban(adapter + "..", others));
             rules.add(banOutside(adapter + "..", adapter + ".."));

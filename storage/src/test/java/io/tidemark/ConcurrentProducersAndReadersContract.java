@@ -7,12 +7,12 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.ItemStore;

@@ -3,6 +3,8 @@ package io.tidemark;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.delivery.SubscriptionRequest;
@@ -20,9 +22,7 @@ import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.range.PageLimits;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.RemoteProcess;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TimedLog;

@@ -4,6 +4,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.LogSegment;
@@ -12,7 +13,6 @@ import io.tidemark.layout.Places;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.StoreCall;

@@ -6,6 +6,7 @@ import static io.tidemark.simulation.TimedLog.BLOCK_BYTES;
 import static io.tidemark.simulation.TimedLog.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -19,7 +20,6 @@ import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.MeteredReader;
 import io.tidemark.simulation.MeteredReader.Cost;
 import io.tidemark.simulation.TimedLog;

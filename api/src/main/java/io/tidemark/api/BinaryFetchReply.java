@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpLimits;
+import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FetchedBatches.AbortedRecords;
 import io.tidemark.producer.ProducerIds;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.tidemark.api;
 
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.json.RangePageJson;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeRecord;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import java.nio.ByteBuffer;

@@ -11,7 +11,7 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.tidemark.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.api.suite.BinaryRangePages;
+import io.tidemark.common.Bytes;
 import io.tidemark.range.RangeRecord;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;

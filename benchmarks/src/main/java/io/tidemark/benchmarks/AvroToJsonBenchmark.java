@@ -1,6 +1,6 @@
 package io.tidemark.benchmarks;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.avro.AvroSchema;

@@ -2,13 +2,13 @@ package io.tidemark.benchmarks;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.Bytes;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.ops.copy.LogCopy;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.store.ObjectStore;

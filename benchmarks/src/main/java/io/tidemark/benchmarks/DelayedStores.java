@@ -1,6 +1,6 @@
 package io.tidemark.benchmarks;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;

@@ -4,6 +4,7 @@ import static io.tidemark.benchmarks.InMemoryBenchmarkLog.checked;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
@@ -13,7 +14,6 @@ import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.RuntimeEnvironment;

@@ -3,7 +3,7 @@ package io.tidemark.benchmarks;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.Tidemark;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.record.RecordEncoder;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.ExportedRecord;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

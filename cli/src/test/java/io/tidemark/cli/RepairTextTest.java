@@ -2,10 +2,10 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.repair.LogRepair;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;

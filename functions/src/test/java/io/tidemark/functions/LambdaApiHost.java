@@ -12,7 +12,7 @@ import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.api.suite.ApiHost;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

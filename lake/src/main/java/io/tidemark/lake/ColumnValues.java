@@ -1,7 +1,7 @@
 package io.tidemark.lake;
 
 import com.fasterxml.jackson.core.io.NumberInput;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.topic.TableColumn;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

@@ -2,8 +2,8 @@ package io.tidemark.lake;
 
 import static java.util.stream.Collectors.joining;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TableColumns;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.tidemark.lake;
 
 import io.tidemark.Tidemark;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.schemas.registry.SchemaRegistry;

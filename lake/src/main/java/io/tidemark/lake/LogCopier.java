@@ -1,16 +1,16 @@
 package io.tidemark.lake;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionOffsetsAndSize;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.DroppedOffsets;

@@ -1,7 +1,7 @@
 package io.tidemark.lake;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.MisfitException;

@@ -1,8 +1,8 @@
 package io.tidemark.lake;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.Sha256;
 import io.tidemark.layout.RowRemoval;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.Sha256;
 import io.tidemark.topic.StoredTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.tidemark.lake;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.schemas.record.ShapedDecoder;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumns;

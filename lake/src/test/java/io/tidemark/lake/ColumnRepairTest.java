@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.lake.Steps.Step;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.RefusedColumns;

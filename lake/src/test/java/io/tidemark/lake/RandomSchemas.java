@@ -3,7 +3,7 @@ package io.tidemark.lake;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.SchemaType;
 import java.math.BigDecimal;
 import java.time.Instant;

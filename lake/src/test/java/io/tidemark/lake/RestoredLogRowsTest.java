@@ -4,11 +4,11 @@ import static io.tidemark.lake.LakeFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.maintenance.GapWriter;
 import io.tidemark.ops.repair.LogSwitch;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;

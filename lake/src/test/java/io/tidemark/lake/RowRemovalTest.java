@@ -5,12 +5,12 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.Topic;

@@ -4,10 +4,10 @@ import static io.tidemark.lake.LakeFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
 import io.tidemark.lake.RandomSchemas.Field;
 import io.tidemark.lake.RandomSchemas.Node;
 import io.tidemark.lake.RandomSchemas.Value;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.SchemaException;

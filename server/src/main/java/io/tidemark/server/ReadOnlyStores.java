@@ -1,6 +1,6 @@
 package io.tidemark.server;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ForwardingObjectStore;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;

@@ -1,7 +1,7 @@
 package io.tidemark.server;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.partition.TimeStepIndex;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.embedded.files.FileModes;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupConfigKey;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;

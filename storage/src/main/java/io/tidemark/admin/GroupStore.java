@@ -1,20 +1,20 @@
 package io.tidemark.admin;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.retry.ConflictRetry;
 import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
 import java.time.Instant;

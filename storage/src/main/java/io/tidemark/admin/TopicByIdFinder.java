@@ -1,9 +1,9 @@
 package io.tidemark.admin;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;

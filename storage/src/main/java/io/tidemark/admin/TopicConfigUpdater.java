@@ -1,17 +1,17 @@
 package io.tidemark.admin;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.retry.ConflictRetry;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;

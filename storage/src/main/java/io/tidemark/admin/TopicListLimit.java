@@ -1,8 +1,8 @@
 package io.tidemark.admin;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.tidemark.admin;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.partition.ParallelTaskRunner;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;

@@ -1,4 +1,4 @@
-/** Thread-safe utilities: an LRU cache, a group-commit queue and a scheduler. */
+/** Thread-safe utilities: an LRU cache, a group-commit queue, a scheduler, parallel loops and budgets. */
 @NullMarked
 package io.tidemark.concurrent;
 

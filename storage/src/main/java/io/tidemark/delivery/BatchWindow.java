@@ -1,6 +1,6 @@
 package io.tidemark.delivery;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
 import java.time.Instant;

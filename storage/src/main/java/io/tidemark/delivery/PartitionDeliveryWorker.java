@@ -1,5 +1,7 @@
 package io.tidemark.delivery;
 
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeliveryRetryPolicy.Decision;
@@ -20,8 +22,6 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.HeldBatches;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;

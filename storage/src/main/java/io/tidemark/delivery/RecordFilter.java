@@ -1,6 +1,6 @@
 package io.tidemark.delivery;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import java.util.List;
 
 /** Chooses the records of one call to a subscriber. It is internal, and may change. Used by one thread. */

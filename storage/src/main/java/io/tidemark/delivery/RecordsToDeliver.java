@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.WorkMemory;
@@ -7,7 +8,6 @@ import io.tidemark.delivery.RecordFilter.Verdict;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.HeldBatches;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredBatch;

@@ -2,6 +2,8 @@ package io.tidemark.delivery;
 
 import static io.tidemark.delivery.SubscriptionCreator.refused;
 
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
@@ -13,8 +15,6 @@ import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.TimeRangeService;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.Topic;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.tidemark.delivery;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.delivery.subscription.RedriveStore;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
-import io.tidemark.partition.ParallelTaskRunner;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionName;

@@ -1,7 +1,11 @@
 package io.tidemark.delivery;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.JoinedTasks;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.delivery.subscription.RedriveStore;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.PartitionHead;
@@ -15,15 +19,11 @@ import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.log.EndOfRecordsFinder;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.range.TimeRangeService;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;

@@ -1,10 +1,10 @@
 package io.tidemark.delivery;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;

@@ -2,7 +2,7 @@ package io.tidemark.layout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tidemark.record.Sha256;
+import io.tidemark.common.Sha256;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;

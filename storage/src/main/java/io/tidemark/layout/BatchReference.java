@@ -1,7 +1,7 @@
 package io.tidemark.layout;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.record.TransactionResult;

@@ -1,16 +1,16 @@
 package io.tidemark.layout;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.retry.ConflictRetry;
 import io.tidemark.topic.PartitionId;
 import java.nio.ByteBuffer;
 import java.time.Duration;

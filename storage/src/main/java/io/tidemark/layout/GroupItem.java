@@ -3,11 +3,11 @@ package io.tidemark.layout;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.toMap;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;

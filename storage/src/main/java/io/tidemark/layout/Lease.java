@@ -1,6 +1,6 @@
 package io.tidemark.layout;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

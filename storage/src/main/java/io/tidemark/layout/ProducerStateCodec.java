@@ -1,8 +1,8 @@
 package io.tidemark.layout;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemValue;
 import java.nio.BufferUnderflowException;

@@ -1,7 +1,7 @@
 package io.tidemark.layout;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;

@@ -1,7 +1,7 @@
 package io.tidemark.layout;
 
-import io.tidemark.record.Bytes;
-import io.tidemark.record.Sha256;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.Sha256;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;

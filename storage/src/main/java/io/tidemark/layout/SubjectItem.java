@@ -1,6 +1,6 @@
 package io.tidemark.layout;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.registry.subject.SubjectVersion;

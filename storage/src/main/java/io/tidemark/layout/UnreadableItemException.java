@@ -1,7 +1,7 @@
 package io.tidemark.layout;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.record.UnreadableDataException;
 
 /** Thrown if a stored item is damaged, or if a newer release of Tidemark wrote the item. */

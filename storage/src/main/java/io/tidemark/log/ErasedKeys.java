@@ -1,13 +1,13 @@
 package io.tidemark.log;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.common.Sha256;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
-import io.tidemark.record.Sha256;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;

@@ -1,5 +1,6 @@
 package io.tidemark.log;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.FastPathFailures;
@@ -7,7 +8,6 @@ import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import java.nio.ByteBuffer;
 import java.time.Duration;

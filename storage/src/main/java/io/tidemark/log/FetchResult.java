@@ -1,6 +1,6 @@
 package io.tidemark.log;
 
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.common.KafkaErrorDetails;
 
 /** The result of a fetch: batches or an error. */
 public sealed interface FetchResult permits FetchedBatches, FetchResult.OutOfRange, FetchResult.FailedFetch {

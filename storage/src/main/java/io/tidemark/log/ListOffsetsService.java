@@ -1,14 +1,14 @@
 package io.tidemark.log;
 
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.log.OffsetFinder.Answer;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;

@@ -1,8 +1,8 @@
 package io.tidemark.log;
 
-import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.tidemark.log;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.Place;
 import io.tidemark.partition.TimeStepIndex;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.OffsetAndTimestamp;
-import io.tidemark.record.ResultOrError;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.tidemark.log;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
@@ -7,7 +8,6 @@ import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;

@@ -1,7 +1,8 @@
 package io.tidemark.log;
 
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.partition.IdleProducerStore;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
@@ -13,7 +14,6 @@ import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.SequenceRules;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.Places;
 import io.tidemark.layout.PlacesCursor;

@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.record.StoredBatch;

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.WriteCheckingItemStore;

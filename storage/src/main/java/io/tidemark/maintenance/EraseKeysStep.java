@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
@@ -15,7 +16,6 @@ import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.record.BatchCompactor;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompactionDecision;
 import io.tidemark.record.CompactionRecordFilter;
 import io.tidemark.record.StoredBatch;

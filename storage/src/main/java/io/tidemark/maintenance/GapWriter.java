@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;

@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.topic.PartitionId;
 import java.time.Instant;

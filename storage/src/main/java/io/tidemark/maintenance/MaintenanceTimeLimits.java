@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

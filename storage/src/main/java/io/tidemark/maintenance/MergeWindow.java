@@ -1,11 +1,11 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchByteRange.BatchSource;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.StalePartitionHeadException;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;

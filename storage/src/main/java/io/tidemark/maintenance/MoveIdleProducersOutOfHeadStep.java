@@ -1,10 +1,10 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.concurrent.LruCache;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.IdleProducerItem;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.IdleProducerStore;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemIterator;

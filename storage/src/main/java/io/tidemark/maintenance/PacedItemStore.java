@@ -1,7 +1,6 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.Item;
@@ -16,7 +15,8 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.ThrottlingRetry;
+import io.tidemark.store.retry.Backoff;
+import io.tidemark.store.retry.ThrottlingRetry;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.concurrent.CpuBudget;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

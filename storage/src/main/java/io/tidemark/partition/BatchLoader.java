@@ -1,11 +1,11 @@
 package io.tidemark.partition;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.partition.BatchByteRange.BatchSource;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;

@@ -1,9 +1,9 @@
 package io.tidemark.partition;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;

@@ -1,12 +1,12 @@
 package io.tidemark.partition;
 
+import io.tidemark.common.ErrorName;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuLimitException;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.CorruptBatchException;
-import io.tidemark.record.ErrorName;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;

@@ -1,6 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.concurrent.CpuBudget;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.StoredBatch;

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ForwardingObjectStore;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;

@@ -1,10 +1,11 @@
 package io.tidemark.partition;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.SmallObjectItem;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;

@@ -1,8 +1,9 @@
 package io.tidemark.partition;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.SmallObjectItem;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ForwardingObjectStore;
 import io.tidemark.store.Item;

@@ -1,11 +1,11 @@
 package io.tidemark.partition;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.store.ConditionalWriteResult;

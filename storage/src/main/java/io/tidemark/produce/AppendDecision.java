@@ -1,5 +1,7 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
@@ -8,8 +10,6 @@ import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.SequenceRules;
 import io.tidemark.producer.TransactionalBatchRules;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
 import java.util.ArrayList;
 import java.util.List;

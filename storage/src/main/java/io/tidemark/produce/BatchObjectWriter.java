@@ -1,10 +1,10 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;

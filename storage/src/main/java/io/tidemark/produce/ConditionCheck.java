@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.topic.Topic;
 import java.util.Optional;
 import java.util.Set;

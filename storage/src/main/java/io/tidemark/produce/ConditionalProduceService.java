@@ -2,15 +2,15 @@ package io.tidemark.produce;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.produce.ConditionalWriteOutcome.Invalid;
 import io.tidemark.produce.ConditionalWriteOutcome.OtherTopic;
 import io.tidemark.produce.ConditionalWriteOutcome.Results;
 import io.tidemark.produce.ProduceRecordsRequest.RecordWithPartition;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import java.util.List;
 
 /** The answer to a write with a {@link WriteCondition}. */

@@ -1,5 +1,9 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
@@ -9,16 +13,12 @@ import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.retry.ConflictRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;

@@ -1,9 +1,9 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.record.BatchValidator;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;

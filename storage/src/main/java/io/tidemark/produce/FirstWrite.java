@@ -1,7 +1,7 @@
 package io.tidemark.produce;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.StoreUnavailableException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;

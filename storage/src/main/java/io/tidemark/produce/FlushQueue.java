@@ -1,10 +1,10 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.HeapShare;
-import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.produce.pacing.FlushSchedule;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayDeque;

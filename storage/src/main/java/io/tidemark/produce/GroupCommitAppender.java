@@ -13,7 +13,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.ThrottlingRetry;
+import io.tidemark.store.retry.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.concurrent.Scheduler;
@@ -8,9 +11,6 @@ import io.tidemark.produce.pacing.EarlyFlushCause;
 import io.tidemark.produce.pacing.FlushSchedule;
 import io.tidemark.produce.pacing.Sender;
 import io.tidemark.produce.pacing.Timing;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import io.tidemark.transaction.CommitMarkerQueue;

@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.topic.TopicPartition;
 
 /** A record batch from a client, and the partition to which it must be appended. The batch is not checked yet. */

@@ -2,12 +2,12 @@ package io.tidemark.produce;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.tidemark.record.ErrorName;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.common.ErrorName;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RecordError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RecordError;
-import io.tidemark.record.ResultOrError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -9,9 +12,6 @@ import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.TransactionalBatchRules;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;

@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;

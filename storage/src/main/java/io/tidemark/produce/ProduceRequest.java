@@ -1,7 +1,7 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.producer.ProducerAndTransactionNumber;
-import io.tidemark.record.RequestDeadline;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,20 +1,20 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.ErrorName;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RecordError;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.partition.IdleProducerStore;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
-import io.tidemark.record.ErrorName;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.RecordError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;

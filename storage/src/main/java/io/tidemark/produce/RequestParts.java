@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.tidemark.produce;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.tidemark.produce;
 
-import io.tidemark.store.Backoff;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.ThrottlingRetry;
+import io.tidemark.store.retry.Backoff;
+import io.tidemark.store.retry.ThrottlingRetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

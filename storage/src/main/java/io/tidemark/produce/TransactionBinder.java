@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.producer.ProducerAndTransactionNumber;
-import io.tidemark.record.ResultOrError;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

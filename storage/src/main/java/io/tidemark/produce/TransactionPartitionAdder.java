@@ -1,9 +1,9 @@
 package io.tidemark.produce;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.ResultOrError;
 import java.util.List;
 
 /**

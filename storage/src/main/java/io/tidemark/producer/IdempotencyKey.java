@@ -1,10 +1,10 @@
 package io.tidemark.producer;
 
-import io.tidemark.record.ErrorName;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.common.ErrorName;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.Sha256;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.Sha256;
 import io.tidemark.topic.TopicId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

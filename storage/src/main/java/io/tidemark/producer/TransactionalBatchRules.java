@@ -1,7 +1,7 @@
 package io.tidemark.producer;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
 import java.util.Optional;
 

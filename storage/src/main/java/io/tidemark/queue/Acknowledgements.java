@@ -1,9 +1,9 @@
 package io.tidemark.queue;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupConfigKey;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

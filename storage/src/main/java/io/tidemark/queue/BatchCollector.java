@@ -1,11 +1,11 @@
 package io.tidemark.queue;
 
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.Mark;
 import io.tidemark.queue.BatchWindow.Batch;
 import io.tidemark.queue.Correction.Reason;
-import io.tidemark.record.KafkaErrorDetails;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package io.tidemark.queue;
 
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.common.KafkaErrorDetails;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

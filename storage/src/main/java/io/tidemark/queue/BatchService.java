@@ -1,16 +1,16 @@
 package io.tidemark.queue;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.queue.JoinedUpdates.Change;
 import io.tidemark.queue.JoinedUpdates.Changed;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicPartition;

@@ -1,10 +1,10 @@
 package io.tidemark.queue;
 
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

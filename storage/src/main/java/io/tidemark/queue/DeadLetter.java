@@ -1,7 +1,7 @@
 package io.tidemark.queue;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;

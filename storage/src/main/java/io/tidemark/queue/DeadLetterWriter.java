@@ -2,6 +2,9 @@ package io.tidemark.queue;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeadLetterTopics;
@@ -10,11 +13,8 @@ import io.tidemark.layout.Mark;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangeRecord;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.tidemark.queue;
 
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.ShareItem;
@@ -12,7 +13,6 @@ import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.record.HeldBatches;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.tidemark.queue;
 import static io.tidemark.queue.Acknowledgement.Type.REJECT;
 import static io.tidemark.queue.Acknowledgement.Type.RELEASE;
 
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.Mark;
@@ -11,7 +12,6 @@ import io.tidemark.queue.Acknowledgement.Result;
 import io.tidemark.queue.Correction.Reason;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangeRecord;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,15 @@
 package io.tidemark.queue;
 
 import io.tidemark.admin.GroupStore;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.delivery.SeekEffect;
 import io.tidemark.delivery.SubscriptionCreator;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
@@ -17,8 +19,6 @@ import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;

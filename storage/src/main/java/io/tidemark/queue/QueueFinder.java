@@ -1,16 +1,16 @@
 package io.tidemark.queue;
 
 import io.tidemark.admin.GroupStore;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.queue.ShareStore.Stored;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.QueueEntry;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.util.Collection;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.tidemark.queue;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.UnreadableItemException;
@@ -8,8 +10,6 @@ import io.tidemark.queue.PartitionReceiver.Outcome;
 import io.tidemark.queue.ShareStore.Stored;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.range.PageLimits;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;

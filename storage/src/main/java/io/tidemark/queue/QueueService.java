@@ -1,6 +1,9 @@
 package io.tidemark.queue;
 
 import io.tidemark.admin.GroupStore;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.layout.UnreadableItemException;
@@ -17,9 +20,6 @@ import io.tidemark.queue.Acknowledgement.Result;
 import io.tidemark.queue.PartitionReceiver.Outcome;
 import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.range.PageLimits;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.TopicPartition;

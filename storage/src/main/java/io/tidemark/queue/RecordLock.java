@@ -2,10 +2,10 @@ package io.tidemark.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.LeaseToken;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.tidemark.range;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import java.util.stream.LongStream;
 
 /** How a histogram divides its time into buckets. */

@@ -1,7 +1,7 @@
 package io.tidemark.range;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,7 +1,7 @@
 package io.tidemark.range;
 
-import io.tidemark.record.Bytes;
-import io.tidemark.record.TwoWaySearch;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.TwoWaySearch;
 import java.util.List;
 
 /** A text to find in UTF-8, in any letter case. Letters are compared one by one, as in {@link String#equalsIgnoreCase}. */

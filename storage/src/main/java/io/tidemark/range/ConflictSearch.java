@@ -1,19 +1,19 @@
 package io.tidemark.range;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.CpuBudget;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.produce.ConditionCheck;
 import io.tidemark.produce.ConditionalWriteOutcome.Reason;
 import io.tidemark.produce.ConditionalWriteOutcome.Unmet;
 import io.tidemark.produce.ProduceLimits;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KeyHashes;
 import io.tidemark.record.StoredBatch;

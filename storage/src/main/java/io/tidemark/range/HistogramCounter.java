@@ -1,8 +1,8 @@
 package io.tidemark.range;
 
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.range.PartitionCounter.Duty;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

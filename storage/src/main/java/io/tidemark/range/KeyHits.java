@@ -1,10 +1,10 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.ObjectId;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.keyindex.KeyFileReader;

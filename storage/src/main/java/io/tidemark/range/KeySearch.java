@@ -1,5 +1,6 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PageKeyFilter;
@@ -7,7 +8,6 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.partition.BatchByteRange;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.QueryingIterator;
 import java.util.ArrayList;

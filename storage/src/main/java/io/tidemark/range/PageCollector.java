@@ -2,7 +2,7 @@ package io.tidemark.range;
 
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.CpuLimit;
-import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

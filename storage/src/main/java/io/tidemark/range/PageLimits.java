@@ -1,6 +1,6 @@
 package io.tidemark.range;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import java.util.function.ToLongFunction;
 

@@ -1,12 +1,12 @@
 package io.tidemark.range;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ErrorName;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.layout.Varints;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ErrorName;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.EarlyDownloads;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ObjectRange;
 import java.util.LinkedHashSet;
 import java.util.List;

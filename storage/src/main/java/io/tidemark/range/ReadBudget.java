@@ -1,8 +1,8 @@
 package io.tidemark.range;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.tidemark.range;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.TwoWaySearch;
 import io.tidemark.range.RecordFilter.Verdict;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.record.TwoWaySearch;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

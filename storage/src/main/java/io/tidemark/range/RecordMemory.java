@@ -1,6 +1,6 @@
 package io.tidemark.range;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.tidemark.range;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 
 /** An intact page token names more than the log has. A log never gets shorter, except by a restore. */
 final class RestoredLogException extends RuntimeException {

@@ -1,7 +1,7 @@
 package io.tidemark.range;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.range.RecordFilter.Verdict;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.KeyHashes;
 import io.tidemark.record.StoredRecord;
 import java.util.Base64;

@@ -1,6 +1,6 @@
 package io.tidemark.range;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import java.util.List;
 import java.util.Optional;
 

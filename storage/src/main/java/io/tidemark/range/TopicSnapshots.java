@@ -1,7 +1,7 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.partition.EarlyDownloads;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.topic.Topic;

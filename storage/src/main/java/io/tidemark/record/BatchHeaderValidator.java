@@ -1,5 +1,7 @@
 package io.tidemark.record;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /**

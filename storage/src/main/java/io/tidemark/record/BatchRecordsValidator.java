@@ -1,5 +1,9 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RecordError;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

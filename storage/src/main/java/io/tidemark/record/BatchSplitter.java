@@ -1,5 +1,6 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.CpuBudget;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,5 +1,9 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.WorkMemory;
 import java.io.DataOutputStream;

@@ -1,5 +1,8 @@
 package io.tidemark.record;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+
 /**
  * Thrown if a batch cannot be read, because its bytes are damaged or invalid. The request returns an error for this
  * partition, and still answers the other partitions.

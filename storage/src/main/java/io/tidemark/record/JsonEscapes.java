@@ -1,5 +1,7 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.TwoWaySearch;
 import io.tidemark.concurrent.WorkMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,7 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

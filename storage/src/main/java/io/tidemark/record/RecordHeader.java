@@ -1,5 +1,6 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
 import java.util.Optional;
 
 /** A header of a record. A record can have several headers with the same name. */

@@ -1,5 +1,8 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.Sha256;
 import io.tidemark.concurrent.WorkMemory;
 import java.io.ByteArrayInputStream;
 import java.io.DataOutputStream;

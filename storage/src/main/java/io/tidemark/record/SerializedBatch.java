@@ -1,5 +1,8 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.tidemark.record;
 
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
+import io.tidemark.common.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.tidemark.record;
 
+import io.tidemark.common.KafkaErrorDetails;
+
 /** Thrown if a batch or an item cannot be read. Its message tells the user why, and what to do. */
 public abstract class UnreadableDataException extends RuntimeException {
     private static final long serialVersionUID = 1L;

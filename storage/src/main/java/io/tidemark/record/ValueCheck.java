@@ -1,5 +1,7 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaErrorDetails;
 import java.util.List;
 import java.util.Optional;
 

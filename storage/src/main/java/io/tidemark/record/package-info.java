@@ -1,5 +1,5 @@
 /**
- * Reads, checks and writes record batches. Also contains the classes for bytes, records and Kafka's errors.
+ * Reads, checks and writes record batches.
  *
  * <p>This is the only package that uses the library kafka-clients. Kafka's own classes parse and compress the records.
  */

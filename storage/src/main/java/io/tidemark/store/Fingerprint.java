@@ -1,7 +1,7 @@
 package io.tidemark.store;
 
-import io.tidemark.record.Bytes;
-import io.tidemark.record.Sha256;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.Sha256;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

@@ -1,6 +1,6 @@
 package io.tidemark.store;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.tidemark.store;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 
 /**
  * Writes one object in parts, like an S3 multipart upload. Closing the writer without {@link #commitIfAbsent} creates

@@ -1,6 +1,8 @@
 package io.tidemark.sweep;
 
 import io.tidemark.admin.GroupStore;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
@@ -9,9 +11,7 @@ import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.queue.group.Group;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;

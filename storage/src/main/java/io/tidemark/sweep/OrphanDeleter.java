@@ -1,11 +1,11 @@
 package io.tidemark.sweep;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanNotesItem.Note;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;

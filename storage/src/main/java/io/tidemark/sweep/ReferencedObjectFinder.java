@@ -1,5 +1,6 @@
 package io.tidemark.sweep;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ErasureOrders;
@@ -10,7 +11,6 @@ import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemCondition;

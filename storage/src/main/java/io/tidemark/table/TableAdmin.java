@@ -1,13 +1,13 @@
 package io.tidemark.table;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
+import io.tidemark.common.Sha256;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.log.ReadableRange;
 import io.tidemark.log.ReadableRangeReader;
-import io.tidemark.partition.ParallelTaskRunner;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
-import io.tidemark.record.Sha256;
 import io.tidemark.table.TableStatus.State;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumns;

@@ -1,7 +1,7 @@
 package io.tidemark.topic;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import java.util.regex.Pattern;
 
 /** The name of a subscription: 1 to 64 characters of {@code [A-Za-z0-9_-]}. It is unique within its topic. */

@@ -2,7 +2,7 @@ package io.tidemark.topic;
 
 import static java.util.stream.Collectors.joining;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import java.util.List;
 import java.util.Optional;
 

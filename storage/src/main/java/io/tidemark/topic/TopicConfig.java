@@ -1,9 +1,9 @@
 package io.tidemark.topic;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.record.BatchValidationSettings;
 import io.tidemark.record.CompressionCodec;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.TimestampType;
 import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import java.time.Duration;

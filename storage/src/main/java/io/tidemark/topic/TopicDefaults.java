@@ -1,6 +1,6 @@
 package io.tidemark.topic;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import java.util.Map;
 
 /**

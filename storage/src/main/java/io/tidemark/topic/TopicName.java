@@ -1,7 +1,7 @@
 package io.tidemark.topic;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import java.util.Set;
 
 /**

@@ -1,14 +1,14 @@
 package io.tidemark.transaction;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;

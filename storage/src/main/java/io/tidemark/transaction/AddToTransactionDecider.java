@@ -1,11 +1,11 @@
 package io.tidemark.transaction;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.TransactionalId;
-import io.tidemark.record.KafkaError;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;

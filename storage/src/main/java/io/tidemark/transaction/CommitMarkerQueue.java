@@ -1,11 +1,11 @@
 package io.tidemark.transaction;
 
+import io.tidemark.common.ResultOrError;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.partition.ParallelTaskRunner;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.tidemark.transaction;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.KafkaError;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

@@ -1,6 +1,6 @@
 package io.tidemark.transaction;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 
 /**
  * Request to commit or abort a transaction: Kafka's EndTxn. The values come from the client and are not

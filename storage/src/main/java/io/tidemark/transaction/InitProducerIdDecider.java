@@ -1,12 +1,12 @@
 package io.tidemark.transaction;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerIds;
 import io.tidemark.producer.TransactionalId;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

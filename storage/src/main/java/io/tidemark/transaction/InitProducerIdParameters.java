@@ -1,6 +1,6 @@
 package io.tidemark.transaction;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import java.time.Duration;
 import java.util.Optional;
 

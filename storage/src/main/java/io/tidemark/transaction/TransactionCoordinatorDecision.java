@@ -1,8 +1,8 @@
 package io.tidemark.transaction;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.TransactionItem;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 
 /**
  * What the transaction coordinator must do for a request such as EndTxn. For example, it must store a new transaction

@@ -1,9 +1,9 @@
 package io.tidemark.transaction;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;

@@ -5,8 +5,8 @@ import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;

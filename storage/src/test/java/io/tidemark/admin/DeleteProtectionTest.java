@@ -4,7 +4,7 @@ import static io.tidemark.admin.TopicAdminEnvironment.error;
 import static io.tidemark.admin.TopicAdminEnvironment.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.KafkaError;
+import io.tidemark.common.KafkaError;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.topic.Topic;

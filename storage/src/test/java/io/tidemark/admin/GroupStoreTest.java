@@ -4,11 +4,11 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.Item;

@@ -2,12 +2,12 @@ package io.tidemark.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionalWriteResult;

@@ -6,12 +6,12 @@ import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.record.KafkaError;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;

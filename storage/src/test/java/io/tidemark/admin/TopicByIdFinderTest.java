@@ -6,7 +6,7 @@ import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.record.KafkaError;
+import io.tidemark.common.KafkaError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;

@@ -7,10 +7,10 @@ import static io.tidemark.topic.TopicConfigChange.reset;
 import static io.tidemark.topic.TopicConfigChange.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.SeededTestRunner;

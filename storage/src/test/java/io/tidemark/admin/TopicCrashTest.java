@@ -5,10 +5,10 @@ import static io.tidemark.admin.TopicAdminEnvironment.given;
 import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.PendingTopicPurge.Cause;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.store.StoreUnavailableException;

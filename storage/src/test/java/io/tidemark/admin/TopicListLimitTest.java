@@ -2,7 +2,7 @@ package io.tidemark.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;

@@ -5,7 +5,7 @@ import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.simulation.PrefixFilter;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;

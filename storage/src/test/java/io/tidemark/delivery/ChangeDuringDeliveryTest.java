@@ -5,13 +5,13 @@ import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;

@@ -5,12 +5,12 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;

@@ -3,14 +3,14 @@ package io.tidemark.delivery;
 import static io.tidemark.simulation.TestEnvironment.value;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.HeadChangeNotifyingItemStore;

@@ -5,9 +5,9 @@ import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.PrefixFilter;

@@ -4,8 +4,8 @@ import static io.tidemark.delivery.DeliveryEnvironment.NAME;
 import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.embedded.EmbeddedStore;

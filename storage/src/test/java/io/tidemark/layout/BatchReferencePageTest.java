@@ -6,7 +6,7 @@ import static io.tidemark.layout.BatchReferenceTest.TIMELESS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemRangeQuery.Direction;

@@ -3,9 +3,9 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference.SingleBatch;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.record.TransactionResult;

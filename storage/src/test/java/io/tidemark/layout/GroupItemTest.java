@@ -4,11 +4,11 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemValue;

@@ -2,8 +2,8 @@ package io.tidemark.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.partition.keyindex.KeyFileWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.KeyHashes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.SeededTestRunner;

@@ -3,10 +3,10 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference.Run;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.store.ItemValue;

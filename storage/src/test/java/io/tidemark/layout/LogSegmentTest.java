@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment.Block;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;

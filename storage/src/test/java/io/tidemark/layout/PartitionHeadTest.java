@@ -5,9 +5,9 @@ import static io.tidemark.layout.BatchReferenceTest.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;

@@ -3,7 +3,7 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.registry.subject.SchemaContent;
 import io.tidemark.registry.subject.SchemaReference;

@@ -6,11 +6,11 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.partition.PartitionReader;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.CallType;

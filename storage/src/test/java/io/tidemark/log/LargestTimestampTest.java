@@ -8,10 +8,10 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
 import java.time.Duration;
 import java.util.List;

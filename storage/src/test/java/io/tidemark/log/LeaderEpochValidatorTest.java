@@ -2,8 +2,8 @@ package io.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

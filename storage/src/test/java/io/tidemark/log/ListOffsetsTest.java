@@ -7,12 +7,12 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;

@@ -3,14 +3,14 @@ package io.tidemark.log;
 import static io.tidemark.simulation.TestEnvironment.value;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.OffsetAndTimestamp;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;

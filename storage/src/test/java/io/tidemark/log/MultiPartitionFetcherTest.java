@@ -7,7 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.record.KafkaError;
+import io.tidemark.common.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.TopicEnvironment;
 import java.nio.ByteBuffer;

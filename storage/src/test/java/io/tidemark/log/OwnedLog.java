@@ -3,11 +3,11 @@ package io.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.partition.TimeStepIndex;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;

@@ -7,8 +7,8 @@ import static io.tidemark.simulation.TransactionWritingProcess.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;

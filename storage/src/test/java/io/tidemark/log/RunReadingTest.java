@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.BatchReference.Run;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
@@ -16,8 +18,6 @@ import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.ops.audit.AuditFinding;
 import io.tidemark.ops.audit.AuditRule;
 import io.tidemark.ops.audit.AuditScope;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;

@@ -2,6 +2,7 @@ package io.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference.Run;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
@@ -12,7 +13,6 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ValidatedBatch;

@@ -4,7 +4,7 @@ import static io.tidemark.log.LookupTestTopic.MAX_TIMESTAMP;
 import static io.tidemark.log.LookupTestTopic.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.store.ItemKey;

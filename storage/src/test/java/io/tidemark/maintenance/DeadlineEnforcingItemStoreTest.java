@@ -3,8 +3,8 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;

@@ -5,12 +5,12 @@ import static io.tidemark.maintenance.SharedObjectEnvironment.batchReads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.maintenance.MaintenanceReport.Incident;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.simulation.StoreCall;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;

@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -7,7 +8,6 @@ import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.maintenance.compaction.LogCompactor;
 import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;

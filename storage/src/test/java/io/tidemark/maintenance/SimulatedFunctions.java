@@ -1,7 +1,7 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.partition.SizeRoutingObjectStore;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;

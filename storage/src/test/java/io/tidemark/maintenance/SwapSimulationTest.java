@@ -3,6 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
@@ -11,7 +12,6 @@ import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;

@@ -1,7 +1,7 @@
 package io.tidemark.oracle;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
-import io.tidemark.record.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

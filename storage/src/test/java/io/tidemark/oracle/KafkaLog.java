@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ConditionWaiter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

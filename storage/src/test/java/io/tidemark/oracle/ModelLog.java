@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;

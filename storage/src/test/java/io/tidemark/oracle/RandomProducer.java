@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

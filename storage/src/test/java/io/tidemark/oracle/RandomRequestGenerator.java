@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.CompressionCodec;
 import java.util.HashMap;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.ManualClock;
 import java.util.ArrayList;
 import java.util.Collections;

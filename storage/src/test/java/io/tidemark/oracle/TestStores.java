@@ -1,11 +1,11 @@
 package io.tidemark.oracle;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TimeStepIndex;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreInterceptor;

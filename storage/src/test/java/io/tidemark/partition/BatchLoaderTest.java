@@ -3,12 +3,12 @@ package io.tidemark.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchByteRange.BatchSource;
 import io.tidemark.partition.BatchByteRange.ContentKind;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.store.embedded.EmbeddedStore;

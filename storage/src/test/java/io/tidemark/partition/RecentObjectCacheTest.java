@@ -2,8 +2,8 @@ package io.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;

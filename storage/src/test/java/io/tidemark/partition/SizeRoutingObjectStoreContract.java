@@ -3,9 +3,9 @@ package io.tidemark.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.SmallObjectItem;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectRange;

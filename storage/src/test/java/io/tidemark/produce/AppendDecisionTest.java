@@ -2,6 +2,9 @@ package io.tidemark.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OpenTransactions;
@@ -14,10 +17,7 @@ import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.TimeSteps;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.topic.Topic;

@@ -2,9 +2,9 @@ package io.tidemark.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.RemoteProcess;
 import io.tidemark.simulation.TimedLog;
 import java.util.List;

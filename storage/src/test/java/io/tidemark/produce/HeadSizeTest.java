@@ -2,6 +2,7 @@ package io.tidemark.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OpenTransactions;
@@ -9,7 +10,6 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ItemSize;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;

@@ -4,15 +4,15 @@ import static io.tidemark.simulation.TopicEnvironment.START_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.SequenceRules;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;

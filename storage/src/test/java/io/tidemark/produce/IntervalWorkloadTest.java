@@ -8,10 +8,10 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.pacing.EarlyFlushCause;
 import io.tidemark.produce.pacing.SpeedProbe;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.SeededTestRunner;

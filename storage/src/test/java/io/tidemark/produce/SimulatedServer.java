@@ -2,9 +2,9 @@ package io.tidemark.produce;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.pacing.Sender;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.StoreCall;

@@ -3,6 +3,7 @@ package io.tidemark.produce;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
@@ -10,7 +11,6 @@ import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.TimeSteps;

@@ -5,10 +5,10 @@ import static io.tidemark.simulation.TopicEnvironment.TOPIC;
 import static io.tidemark.simulation.TopicEnvironment.value;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.ProduceRecordsRequest.RecordWithPartition;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.ResultOrError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;

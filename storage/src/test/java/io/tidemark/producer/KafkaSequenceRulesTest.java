@@ -2,9 +2,9 @@ package io.tidemark.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.producer.SequenceRules.Verdict;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;

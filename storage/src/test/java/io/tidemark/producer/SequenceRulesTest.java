@@ -2,9 +2,9 @@ package io.tidemark.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.producer.SequenceRules.Verdict;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
 import java.util.List;
 import java.util.Optional;

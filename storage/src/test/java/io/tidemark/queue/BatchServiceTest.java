@@ -8,12 +8,12 @@ import static io.tidemark.queue.QueueTestLog.assertRefused;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.queue.BatchService.Exchange;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.ConditionWaiter;

@@ -13,10 +13,10 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
-import io.tidemark.record.KafkaError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.FaultInjector.Stop;

@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.VirtualTime;

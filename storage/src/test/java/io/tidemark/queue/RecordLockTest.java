@@ -12,9 +12,9 @@ import static io.tidemark.queue.QueueTestLog.say;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.KafkaError;
 import io.tidemark.store.Item;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;

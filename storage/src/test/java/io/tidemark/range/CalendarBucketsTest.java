@@ -3,9 +3,9 @@ package io.tidemark.range;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CountedCpu;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;

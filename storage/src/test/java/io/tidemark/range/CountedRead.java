@@ -1,7 +1,7 @@
 package io.tidemark.range;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.RemoteProcess;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TimedLog;

@@ -3,10 +3,10 @@ package io.tidemark.range;
 import static io.tidemark.range.RangeTestTopic.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.StoredObject;
 import java.util.List;

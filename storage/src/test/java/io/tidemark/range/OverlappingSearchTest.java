@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.range.RangeQuery.Order;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.RemoteProcess;
 import io.tidemark.simulation.StoreCall;

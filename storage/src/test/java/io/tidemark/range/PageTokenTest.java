@@ -3,8 +3,8 @@ package io.tidemark.range;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;

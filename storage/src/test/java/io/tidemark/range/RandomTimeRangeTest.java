@@ -4,12 +4,12 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.range.RandomLog.Row;
 import io.tidemark.range.RandomLog.Timestamps;
 import io.tidemark.range.RangeQuery.Order;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.store.SeededTestRunner;
 import java.time.Instant;

@@ -5,14 +5,14 @@ import static io.tidemark.range.RangeTestTopic.times;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.GapWriter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;

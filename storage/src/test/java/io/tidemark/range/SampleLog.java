@@ -1,9 +1,9 @@
 package io.tidemark.range;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.StoreInterceptor;

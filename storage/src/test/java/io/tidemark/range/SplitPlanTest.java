@@ -4,9 +4,9 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.range.RangeQuery.Order;
 import io.tidemark.range.SplitPlan.Split;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.RemoteProcess;
 import io.tidemark.simulation.TimedLog;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.tidemark.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.store.SeededTestRunner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

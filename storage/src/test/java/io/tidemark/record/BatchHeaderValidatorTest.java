@@ -8,6 +8,8 @@ import static io.tidemark.record.HandmadeBatchBuilder.LENGTH;
 import static io.tidemark.record.HandmadeBatchBuilder.MAGIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,6 +4,8 @@ import static io.tidemark.record.BatchValidationCase.lenient;
 import static io.tidemark.record.HandmadeBatchBuilder.ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,9 @@ import static io.tidemark.record.BatchValidationCase.lenient;
 import static io.tidemark.record.HandmadeBatchBuilder.MAX_TIMESTAMP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
 import java.time.Instant;
 import java.util.List;

@@ -2,6 +2,11 @@ package io.tidemark.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RecordError;
+import io.tidemark.common.ResultOrError;
 import java.time.Instant;
 import java.util.Optional;
 

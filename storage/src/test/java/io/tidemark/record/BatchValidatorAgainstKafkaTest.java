@@ -3,6 +3,10 @@ package io.tidemark.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RecordError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.io.InputStream;

@@ -10,6 +10,8 @@ import static io.tidemark.record.HandmadeBatchBuilder.MAX_TIMESTAMP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

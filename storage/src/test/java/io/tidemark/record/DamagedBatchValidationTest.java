@@ -8,6 +8,9 @@ import static io.tidemark.record.HandmadeBatchBuilder.PAYLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
 import io.tidemark.store.SeededTestRunner;
 import java.io.DataOutputStream;

@@ -6,6 +6,9 @@ import static io.tidemark.record.ExpandingBatches.withValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.WorkMemory;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.tidemark.record;
 
 import com.sun.management.ThreadMXBean;
+import io.tidemark.common.Bytes;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import org.apache.kafka.common.compress.Compression;

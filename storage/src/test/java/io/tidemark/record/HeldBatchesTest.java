@@ -2,6 +2,7 @@ package io.tidemark.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.tidemark.record;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
 import java.util.ArrayList;
 import java.util.List;

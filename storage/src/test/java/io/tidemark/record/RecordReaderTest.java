@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
 import io.tidemark.store.SeededTestRunner;
 import java.lang.management.ManagementFactory;

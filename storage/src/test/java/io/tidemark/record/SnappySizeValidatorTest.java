@@ -3,6 +3,7 @@ package io.tidemark.record;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;

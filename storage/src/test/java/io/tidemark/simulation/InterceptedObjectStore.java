@@ -1,6 +1,6 @@
 package io.tidemark.simulation;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.store.ForwardingObjectStore;
 import io.tidemark.store.ObjectRange;

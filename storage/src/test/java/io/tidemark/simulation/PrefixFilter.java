@@ -1,8 +1,8 @@
 package io.tidemark.simulation;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.RecordFilter;
-import io.tidemark.record.ResultOrError;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.tidemark.simulation;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;

@@ -2,9 +2,9 @@ package io.tidemark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferenceWithOffset;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.tidemark.simulation;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.Places;
 import io.tidemark.layout.TimeIndexEntry;
@@ -10,7 +11,6 @@ import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.NewStores;
 import io.tidemark.store.ObjectStore;

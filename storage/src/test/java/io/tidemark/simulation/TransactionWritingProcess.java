@@ -1,6 +1,8 @@
 package io.tidemark.simulation;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -18,8 +20,6 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.transaction.TransactionMarkerWriter;

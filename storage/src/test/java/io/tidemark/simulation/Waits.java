@@ -2,8 +2,8 @@ package io.tidemark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.DaemonThreadFactory;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
 import java.util.Comparator;

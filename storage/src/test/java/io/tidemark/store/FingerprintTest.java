@@ -2,7 +2,7 @@ package io.tidemark.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import java.util.List;
 import java.util.Map;

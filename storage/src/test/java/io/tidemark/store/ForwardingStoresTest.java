@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.partition.RecentObjectCache;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.store.metered.MeteredObjectStore;
+import io.tidemark.store.retry.RetryingObjectReads;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

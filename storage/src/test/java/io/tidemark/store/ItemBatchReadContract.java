@@ -4,7 +4,7 @@ import static io.tidemark.store.ItemStoreTestMethods.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.tidemark.store;
 import static io.tidemark.store.ItemStoreTestMethods.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -6,7 +6,7 @@ import static io.tidemark.store.ItemCondition.listShorterThan;
 import static io.tidemark.store.ItemStoreTestMethods.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

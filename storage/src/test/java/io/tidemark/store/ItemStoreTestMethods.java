@@ -2,7 +2,7 @@ package io.tidemark.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

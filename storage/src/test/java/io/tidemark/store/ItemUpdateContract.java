@@ -9,7 +9,7 @@ import static io.tidemark.store.ItemStoreTestMethods.list;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

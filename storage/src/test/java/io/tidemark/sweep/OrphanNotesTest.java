@@ -3,6 +3,7 @@ package io.tidemark.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
@@ -12,7 +13,6 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SweepItem;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.Item;

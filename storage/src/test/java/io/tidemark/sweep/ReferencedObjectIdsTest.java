@@ -3,8 +3,8 @@ package io.tidemark.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ObjectId;
-import io.tidemark.record.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.tidemark.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanNotesItem.Note;
-import io.tidemark.record.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,10 +2,10 @@ package io.tidemark.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.SweepClaim;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;

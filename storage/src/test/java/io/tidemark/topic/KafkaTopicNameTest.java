@@ -2,8 +2,8 @@ package io.tidemark.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;

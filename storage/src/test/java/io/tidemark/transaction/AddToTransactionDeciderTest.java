@@ -10,9 +10,9 @@ import static io.tidemark.transaction.TransactionItemSamples.summary;
 import static io.tidemark.transaction.TransactionItemSamples.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.record.KafkaError;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

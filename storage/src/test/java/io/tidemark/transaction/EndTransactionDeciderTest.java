@@ -8,9 +8,9 @@ import static io.tidemark.transaction.TransactionItemSamples.summary;
 import static io.tidemark.transaction.TransactionItemSamples.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.record.KafkaError;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

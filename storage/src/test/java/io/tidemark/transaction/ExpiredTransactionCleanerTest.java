@@ -6,6 +6,7 @@ import static io.tidemark.transaction.TestTransactionalProducer.visible;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionItem;
@@ -14,7 +15,6 @@ import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.producer.TransactionalId;
-import io.tidemark.record.KafkaError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.record.KafkaError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;

@@ -2,6 +2,8 @@ package io.tidemark.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -14,8 +16,6 @@ import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.RawBatchBuilder;

@@ -6,12 +6,12 @@ import static io.tidemark.transaction.TestTransactionalProducer.visible;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerIds;
 import io.tidemark.producer.TransactionalId;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;

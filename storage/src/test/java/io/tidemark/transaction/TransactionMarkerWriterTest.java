@@ -8,6 +8,8 @@ import static io.tidemark.simulation.TransactionWritingProcess.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.OpenTransactions;
@@ -15,8 +17,6 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.simulation.FaultInjector;

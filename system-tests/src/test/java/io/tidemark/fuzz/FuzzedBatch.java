@@ -1,10 +1,10 @@
 package io.tidemark.fuzz;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.BatchValidationSettings;
 import io.tidemark.record.BatchValidator;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.server.search.ChangedBatches;

@@ -2,10 +2,10 @@ package io.tidemark.lake;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.fuzz.FuzzedParser;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.TableColumns;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;

@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 

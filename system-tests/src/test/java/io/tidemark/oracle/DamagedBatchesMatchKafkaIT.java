@@ -4,9 +4,9 @@ import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.SilencedLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;

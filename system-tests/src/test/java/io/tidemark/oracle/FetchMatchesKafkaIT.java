@@ -3,13 +3,13 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
-import io.tidemark.record.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

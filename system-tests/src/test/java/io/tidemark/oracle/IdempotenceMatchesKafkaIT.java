@@ -3,9 +3,9 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
-import io.tidemark.record.Bytes;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;

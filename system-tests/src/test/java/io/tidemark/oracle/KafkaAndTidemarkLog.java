@@ -3,7 +3,7 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.simulation.ManualClock;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.ManualClock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package io.tidemark.oracle;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionWaiter;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -4,8 +4,8 @@ import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.tidemark.oracle;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedProducer.Given;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.ConditionWaiter;
 import java.nio.ByteBuffer;

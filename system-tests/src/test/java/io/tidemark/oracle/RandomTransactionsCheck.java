@@ -2,8 +2,8 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
-import io.tidemark.record.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

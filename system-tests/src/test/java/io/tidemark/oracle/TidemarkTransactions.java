@@ -1,5 +1,6 @@
 package io.tidemark.oracle;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
@@ -14,7 +15,6 @@ import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.TopicName;

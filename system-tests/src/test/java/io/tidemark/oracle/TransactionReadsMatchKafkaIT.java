@@ -3,13 +3,13 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.oracle.ReadCommittedResult.Aborted;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;

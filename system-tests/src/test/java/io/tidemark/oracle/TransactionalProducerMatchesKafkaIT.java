@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedProducer.Given;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.ConditionWaiter;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.tidemark.server;
 
 import io.tidemark.Tidemark;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import java.io.IOException;

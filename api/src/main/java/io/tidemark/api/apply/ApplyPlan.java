@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.concurrent.ParallelTaskRunner;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;

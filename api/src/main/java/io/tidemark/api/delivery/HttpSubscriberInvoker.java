@@ -1,8 +1,8 @@
 package io.tidemark.api.delivery;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.record.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.SocketException;

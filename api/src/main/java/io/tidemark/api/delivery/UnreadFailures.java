@@ -1,7 +1,7 @@
 package io.tidemark.api.delivery;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.record.Bytes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

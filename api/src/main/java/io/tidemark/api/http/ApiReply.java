@@ -2,7 +2,7 @@ package io.tidemark.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.route.MediaType;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

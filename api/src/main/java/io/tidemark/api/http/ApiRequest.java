@@ -4,7 +4,7 @@ import io.tidemark.api.invocation.Change;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.StrictUtf8Codec;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;

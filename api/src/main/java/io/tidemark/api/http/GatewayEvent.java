@@ -4,7 +4,7 @@ import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.api.route.PathTemplate;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.route.StrictUtf8Codec;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;

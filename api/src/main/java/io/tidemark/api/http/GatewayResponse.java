@@ -2,7 +2,7 @@ package io.tidemark.api.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.route.MediaType;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package io.tidemark.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.common.KafkaErrorDetails;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.tidemark.api.http;
 
+import io.tidemark.common.ErrorName;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.BatchAppendResult;
-import io.tidemark.record.ErrorName;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import java.util.Map;
 import java.util.Optional;
 

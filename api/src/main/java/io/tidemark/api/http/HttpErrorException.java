@@ -1,6 +1,6 @@
 package io.tidemark.api.http;
 
-import io.tidemark.record.ErrorName;
+import io.tidemark.common.ErrorName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

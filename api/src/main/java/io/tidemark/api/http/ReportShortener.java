@@ -3,7 +3,7 @@ package io.tidemark.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.Comparator;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package io.tidemark.api.invocation;
 
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.EnumMap;

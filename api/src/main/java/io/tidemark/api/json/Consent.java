@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.record.ErrorName;
+import io.tidemark.common.ErrorName;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.http.GatewayResponse;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.schemas.record.Decoded;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

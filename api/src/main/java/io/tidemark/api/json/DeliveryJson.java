@@ -2,11 +2,11 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.common.Bytes;
 import io.tidemark.queue.Acknowledgement.Result;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.Received;
 import io.tidemark.queue.ReceivedRecord;
-import io.tidemark.record.Bytes;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.tidemark.api.json;
 
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.schemas.record.RecordPart;
 import io.tidemark.topic.TopicName;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tidemark.api.json;
 
 import io.tidemark.api.http.QueryParameters;
+import io.tidemark.common.Bytes;
 import io.tidemark.range.RecordFilter;
-import io.tidemark.record.Bytes;
 import java.util.Base64;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.common.Bytes;
 import io.tidemark.produce.ProduceRecordsRequest;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.schemas.record.RecordPart;

@@ -6,7 +6,7 @@ import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Optional;

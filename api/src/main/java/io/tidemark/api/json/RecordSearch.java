@@ -1,8 +1,8 @@
 package io.tidemark.api.json;
 
 import io.tidemark.api.http.QueryParameters;
+import io.tidemark.common.Bytes;
 import io.tidemark.range.RecordFilter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.Decoded;

@@ -1,12 +1,12 @@
 package io.tidemark.api.json;
 
 import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.TwoWaySearch;
 import io.tidemark.range.CaselessText;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.JsonEscapes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.record.TwoWaySearch;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -8,7 +8,7 @@ import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.MediaType;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.SchemaContent;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.registry.subject.StoredSchema;

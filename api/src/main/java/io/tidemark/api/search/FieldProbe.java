@@ -1,8 +1,8 @@
 package io.tidemark.api.search;
 
 import io.tidemark.api.search.FilterCondition.Leaf;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.TwoWaySearch;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.TwoWaySearch;
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -3,10 +3,10 @@ package io.tidemark.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.RecordError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RecordError;
+import io.tidemark.common.ResultOrError;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -3,12 +3,12 @@ package io.tidemark.api.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FetchedBatches.AbortedRecords;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;

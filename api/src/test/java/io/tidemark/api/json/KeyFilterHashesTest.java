@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.QueryParameters;
+import io.tidemark.common.Bytes;
 import io.tidemark.range.RecordFilter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.KeyHashes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;

@@ -3,9 +3,9 @@ package io.tidemark.api.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.common.Bytes;
 import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.range.Uncompared;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.schemas.registry.SchemaRegistry;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.RecordFilter;
 import io.tidemark.delivery.RecordFilter.Verdict;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.schemas.registry.SchemaLookup;

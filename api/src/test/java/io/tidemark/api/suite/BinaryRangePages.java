@@ -1,8 +1,8 @@
 package io.tidemark.api.suite;
 
 import io.tidemark.api.BinaryRangePage;
+import io.tidemark.common.Bytes;
 import io.tidemark.range.RangeRecord;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;

@@ -11,7 +11,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.store.NewStores;
 import io.tidemark.store.RuntimeEnvironment;

@@ -1,7 +1,7 @@
 package io.tidemark.benchmarks.bill;
 
 import io.tidemark.cluster.cost.ItemsByCause;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;

@@ -2,7 +2,7 @@ package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.transport.Endpoints;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -20,7 +20,7 @@ import io.tidemark.client.transport.Retrier;
 import io.tidemark.client.transport.Retrier.Outcome;
 import io.tidemark.client.transport.Retrier.Patience;
 import io.tidemark.client.transport.Retrier.Request;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;

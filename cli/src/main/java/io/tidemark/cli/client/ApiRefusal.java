@@ -1,7 +1,7 @@
 package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.record.ErrorName;
+import io.tidemark.common.ErrorName;
 import io.tidemark.schemas.format.SchemaError;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package io.tidemark.cli.client;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileOutputStream;

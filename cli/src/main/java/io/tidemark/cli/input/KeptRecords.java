@@ -1,6 +1,6 @@
 package io.tidemark.cli.input;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.tidemark.cli.input;
 import io.tidemark.cli.input.InputException.BadRow;
 import io.tidemark.cli.input.LinePlaces.Found;
 import io.tidemark.cli.input.LinePlaces.Place;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import java.io.BufferedReader;
 import java.io.IOException;

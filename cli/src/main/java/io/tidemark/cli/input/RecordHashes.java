@@ -1,9 +1,9 @@
 package io.tidemark.cli.input;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.Sha256;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
-import io.tidemark.record.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.tidemark.cli.input;
 import io.tidemark.cli.input.InputException.BadRow;
 import io.tidemark.cli.input.WrittenTime.Calendar;
 import io.tidemark.cli.input.WrittenTime.Zone;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import java.time.Instant;

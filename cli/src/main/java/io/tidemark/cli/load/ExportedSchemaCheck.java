@@ -8,7 +8,7 @@ import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.RegistryClient;
 import io.tidemark.cli.input.InputRecord;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.record.ClientDecoder;

@@ -2,7 +2,7 @@ package io.tidemark.cli.load;
 
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.SchemaStep;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.schemas.format.SchemaException;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.RegistryClient;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.SchemaContent;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.avro.AvroSchema;

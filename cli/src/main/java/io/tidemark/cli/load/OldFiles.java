@@ -2,7 +2,7 @@ package io.tidemark.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.input.RecordHashes;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

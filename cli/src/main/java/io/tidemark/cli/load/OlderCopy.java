@@ -3,7 +3,7 @@ package io.tidemark.cli.load;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredBatch;

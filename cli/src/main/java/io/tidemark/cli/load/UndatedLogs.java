@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.RecordHashes;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.tidemark.cli.manage;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

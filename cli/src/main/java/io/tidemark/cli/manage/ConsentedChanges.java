@@ -6,7 +6,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.Confirmation;
-import io.tidemark.record.ErrorName;
+import io.tidemark.common.ErrorName;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -12,7 +12,7 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.manage.KeyCounts.InPartition;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.topic.TopicConfig;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashSet;

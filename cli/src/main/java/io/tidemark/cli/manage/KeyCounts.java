@@ -8,7 +8,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.manage.KeySearches.Found;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.PrintWriter;
 import java.text.Normalizer;
 import java.util.Base64;

@@ -9,7 +9,7 @@ import io.tidemark.cli.records.SplitProgress;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.split.SplitPages;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.PrintWriter;
 import java.util.Base64;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
-import io.tidemark.record.ErrorName;
+import io.tidemark.common.ErrorName;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

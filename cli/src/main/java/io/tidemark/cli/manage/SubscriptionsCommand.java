@@ -11,7 +11,7 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.records.ReplayOptions;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.input.DurationConverter;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.topic.TopicConfig;
 import java.time.Duration;
 import java.time.Instant;

@@ -16,7 +16,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.server.http.PageFiles;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.tidemark.cli.records;
 
 import io.tidemark.cli.client.CommandFailure;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.cli.client.CommandFailure;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

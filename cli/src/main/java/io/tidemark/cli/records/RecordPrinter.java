@@ -13,7 +13,7 @@ import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.topic.NearestName;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -16,7 +16,7 @@ import io.tidemark.client.transport.LineWriter;
 import io.tidemark.client.transport.LineWriter.Failure;
 import io.tidemark.client.transport.LineWriter.Line;
 import io.tidemark.client.transport.Problem;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.schemas.format.SchemaError;
 import java.io.IOException;
 import java.util.ArrayList;

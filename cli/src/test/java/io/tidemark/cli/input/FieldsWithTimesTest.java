@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.cli.input.Samples.Loaded;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;

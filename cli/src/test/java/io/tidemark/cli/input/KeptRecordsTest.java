@@ -3,7 +3,7 @@ package io.tidemark.cli.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.schemas.record.RecordPart;

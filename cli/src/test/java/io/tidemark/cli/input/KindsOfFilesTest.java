@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.luben.zstd.Zstd;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.input.Samples.Loaded;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -12,7 +12,7 @@ import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.testing.TidemarkServer;

@@ -11,7 +11,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -14,7 +14,7 @@ import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;

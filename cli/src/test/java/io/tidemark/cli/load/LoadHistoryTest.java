@@ -9,7 +9,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.cli.load.LastValue.Growth;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import java.io.IOException;
 import java.time.Instant;

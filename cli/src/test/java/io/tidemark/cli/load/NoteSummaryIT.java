@@ -8,7 +8,7 @@ import io.tidemark.Nightly;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import io.tidemark.client.split.SplitRead;
 import io.tidemark.client.split.SplitScheduler;
 import io.tidemark.client.split.SplitScheduler.Call;
 import io.tidemark.client.split.SplitScheduler.Trouble;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.tidemark.schemas.avro;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.Conflicts;

@@ -1,6 +1,6 @@
 package io.tidemark.schemas.format;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.registry.subject.SchemaType;
 

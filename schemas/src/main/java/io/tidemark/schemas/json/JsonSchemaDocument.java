@@ -3,7 +3,7 @@ package io.tidemark.schemas.json;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.Conflicts;

@@ -1,11 +1,11 @@
 package io.tidemark.schemas.record;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.CpuLimitException;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ValueCheck;
 import io.tidemark.schemas.registry.RegisteredSchema;

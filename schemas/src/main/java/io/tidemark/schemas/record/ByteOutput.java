@@ -1,7 +1,7 @@
 package io.tidemark.schemas.record;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.WorkMemory;
-import io.tidemark.record.Bytes;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.stream.IntStream;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.tidemark.schemas.record;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.schemas.registry.SchemaLookup;

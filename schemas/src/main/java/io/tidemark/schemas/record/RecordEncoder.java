@@ -1,6 +1,6 @@
 package io.tidemark.schemas.record;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.schemas.registry.SchemaLookup;

@@ -1,6 +1,6 @@
 package io.tidemark.schemas.record;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.registry.subject.Subject;

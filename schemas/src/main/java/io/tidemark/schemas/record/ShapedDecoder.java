@@ -1,7 +1,7 @@
 package io.tidemark.schemas.record;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.format.SchemaLimits;

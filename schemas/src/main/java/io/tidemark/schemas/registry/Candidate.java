@@ -2,7 +2,7 @@ package io.tidemark.schemas.registry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.RegistryStore;
 import io.tidemark.registry.subject.SchemaContent;
 import io.tidemark.registry.subject.SchemaReference;

@@ -1,6 +1,6 @@
 package io.tidemark.schemas.registry;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.registry.subject.SchemaContent;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.registry.subject.StoredSchema;

@@ -5,9 +5,9 @@ import static io.tidemark.schemas.record.RegistryEnvironment.tagged;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.CountedCpu;
 import io.tidemark.concurrent.CpuBudget;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.registry.subject.SchemaType;

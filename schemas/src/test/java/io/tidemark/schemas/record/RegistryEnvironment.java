@@ -1,8 +1,8 @@
 package io.tidemark.schemas.record;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.HeapShare;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.registry.SchemaDefinition;

@@ -3,7 +3,7 @@ package io.tidemark.schemas.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.schemas.avro.AvroSchema;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.schemas.json.JsonSchemaDocument;

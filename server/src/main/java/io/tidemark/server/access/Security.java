@@ -6,7 +6,7 @@ import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.cluster.access.AccessValidation;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
-import io.tidemark.store.OutageRetry;
+import io.tidemark.store.retry.OutageRetry;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;

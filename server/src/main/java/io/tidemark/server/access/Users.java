@@ -1,8 +1,8 @@
 package io.tidemark.server.access;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.record.Bytes;
 import java.net.InetAddress;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;

@@ -2,10 +2,10 @@ package io.tidemark.server.groups;
 
 import io.tidemark.Tidemark;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.ReadableRange;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;

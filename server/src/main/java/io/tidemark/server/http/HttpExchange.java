@@ -14,7 +14,7 @@ import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RequiredPermission;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.server.access.Login;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;

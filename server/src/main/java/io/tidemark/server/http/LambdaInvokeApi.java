@@ -19,7 +19,7 @@ import io.tidemark.api.http.OtherEvents;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.HttpLambdaFunction;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

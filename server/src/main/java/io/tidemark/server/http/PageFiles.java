@@ -3,7 +3,7 @@ package io.tidemark.server.http;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

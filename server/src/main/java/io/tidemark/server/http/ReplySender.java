@@ -1,6 +1,6 @@
 package io.tidemark.server.http;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;

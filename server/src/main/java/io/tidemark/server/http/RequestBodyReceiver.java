@@ -2,7 +2,7 @@ package io.tidemark.server.http;
 
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;

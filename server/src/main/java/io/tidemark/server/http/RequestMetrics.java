@@ -8,7 +8,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.route.Route;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.server.runtime.Release;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.tidemark.server.http;
 
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.RouteHandler;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.util.Map;
 
 /** Serves the web page with its files, {@code /healthz} and {@code /metrics}. Thread-safe. */

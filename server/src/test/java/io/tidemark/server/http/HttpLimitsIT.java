@@ -7,7 +7,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import io.tidemark.api.background.Job;
 import io.tidemark.api.suite.ApiHost;
 import io.tidemark.api.suite.InMemoryApiClient;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.Security;
 import io.tidemark.store.embedded.EmbeddedStore;

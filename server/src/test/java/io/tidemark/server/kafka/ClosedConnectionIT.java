@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.oracle.OlderClientRequests;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.TransactionalId;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;

@@ -3,8 +3,8 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
 import io.tidemark.produce.pacing.EarlyFlushCause;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.StoreCall.CallType;

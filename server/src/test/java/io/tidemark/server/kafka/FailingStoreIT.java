@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.admin.NewTopic;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.simulation.FaultInjector;

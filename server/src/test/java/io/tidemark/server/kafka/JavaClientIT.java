@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.ProduceRecordsRequest;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;

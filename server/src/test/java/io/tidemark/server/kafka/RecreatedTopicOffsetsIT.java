@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.Map;

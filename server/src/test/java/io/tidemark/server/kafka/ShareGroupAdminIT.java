@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.Acknowledgements;
 import io.tidemark.queue.QueueName;
@@ -14,7 +15,6 @@ import io.tidemark.queue.Received;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.range.PageLimits;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;

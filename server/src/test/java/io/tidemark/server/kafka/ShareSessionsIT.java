@@ -10,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.server.runtime.ServerHeap;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.simulation.RawBatchBuilder;

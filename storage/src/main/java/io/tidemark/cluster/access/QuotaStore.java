@@ -2,11 +2,11 @@ package io.tidemark.cluster.access;
 
 import io.tidemark.layout.QuotaItem;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.retry.ConflictRetry;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

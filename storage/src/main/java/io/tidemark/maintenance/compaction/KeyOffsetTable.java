@@ -1,7 +1,7 @@
 package io.tidemark.maintenance.compaction;
 
-import io.tidemark.record.Bytes;
-import io.tidemark.record.Sha256;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.Sha256;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;

@@ -1,10 +1,10 @@
 package io.tidemark.maintenance.compaction;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.LogIterator;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SegmentsJoinedException;
 import io.tidemark.partition.StalePartitionHeadException;

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance.compaction;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.CompactionDecision;
 import io.tidemark.record.CompactionRecordFilter;
 import io.tidemark.record.StoredBatch;

@@ -1,11 +1,11 @@
 package io.tidemark.maintenance.compaction;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.RecordSummary;
 import io.tidemark.partition.BatchByteRange;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;

@@ -1,5 +1,7 @@
 package io.tidemark.ops.audit;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.RecordSummary;
@@ -7,9 +9,7 @@ import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.EarlyDownloads;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.tidemark.ops.audit;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.AclItem;
 import io.tidemark.layout.CompactionCursor;
@@ -22,7 +23,6 @@ import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UserItem;
 import io.tidemark.partition.EarlyDownloads;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.Item;

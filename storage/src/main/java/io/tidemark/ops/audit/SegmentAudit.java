@@ -1,12 +1,12 @@
 package io.tidemark.ops.audit;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.RecordSummary;
 import io.tidemark.partition.EarlyDownloads;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;
 import java.util.ArrayList;

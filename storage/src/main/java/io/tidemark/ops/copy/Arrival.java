@@ -1,5 +1,6 @@
 package io.tidemark.ops.copy;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
@@ -7,7 +8,6 @@ import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.queue.group.QueueFunction;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;

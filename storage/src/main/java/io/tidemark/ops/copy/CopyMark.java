@@ -1,8 +1,8 @@
 package io.tidemark.ops.copy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.UnfinishedCopy;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ForwardingObjectStore;

@@ -1,5 +1,6 @@
 package io.tidemark.ops.copy;
 
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PartitionMaintenanceTask;
@@ -7,7 +8,6 @@ import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
-import io.tidemark.maintenance.Lanes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -18,7 +18,7 @@ import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.ThrottlingRetry;
+import io.tidemark.store.retry.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.time.Instant;

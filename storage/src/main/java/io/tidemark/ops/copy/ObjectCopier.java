@@ -1,10 +1,10 @@
 package io.tidemark.ops.copy;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.SmallObjectItem;
-import io.tidemark.maintenance.Lanes;
 import io.tidemark.partition.SizeRoutingObjectStore;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;

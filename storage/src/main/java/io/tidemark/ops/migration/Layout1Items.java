@@ -1,5 +1,6 @@
 package io.tidemark.ops.migration;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -9,7 +10,6 @@ import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.layout.Varints;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.TransactionalId;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;

@@ -1,11 +1,11 @@
 package io.tidemark.ops.migration;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -16,7 +16,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.ThrottlingRetry;
+import io.tidemark.store.retry.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;

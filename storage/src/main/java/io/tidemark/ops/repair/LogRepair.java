@@ -1,5 +1,6 @@
 package io.tidemark.ops.repair;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TableIdItem;
@@ -7,7 +8,6 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore;
 import io.tidemark.ops.migration.LayoutRaisingItemStore;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.StalePartitionHeadException;
@@ -15,8 +15,8 @@ import io.tidemark.partition.TopicCache;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
-import io.tidemark.store.RetryingItemStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.retry.RetryingItemStore;
 import io.tidemark.sweep.BucketOwnership;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;

@@ -1,17 +1,17 @@
 package io.tidemark.ops.repair;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogIterator;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
-import io.tidemark.store.ThrottlingRetry;
+import io.tidemark.store.retry.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package io.tidemark.ops.repair;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.KeyFile;
@@ -16,11 +17,10 @@ import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.partition.TailSealer;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.store.ConflictRetry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.retry.ConflictRetry;
 import io.tidemark.sweep.OrphanObjectSweep;
 import io.tidemark.topic.PartitionId;
 import java.time.Clock;

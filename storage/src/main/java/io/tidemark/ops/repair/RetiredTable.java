@@ -1,5 +1,6 @@
 package io.tidemark.ops.repair;
 
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.ItemFormatVersion;
@@ -10,7 +11,6 @@ import io.tidemark.layout.SubjectItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnfinishedCopy;
-import io.tidemark.maintenance.Lanes;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
@@ -26,7 +26,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.ThrottlingRetry;
+import io.tidemark.store.retry.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.util.ArrayList;

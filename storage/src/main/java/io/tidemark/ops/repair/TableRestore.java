@@ -1,10 +1,10 @@
 package io.tidemark.ops.repair;
 
+import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.ObjectId;
-import io.tidemark.maintenance.Lanes;
 import io.tidemark.store.Backups;
 import io.tidemark.store.RuntimeEnvironment;
 import java.nio.charset.StandardCharsets;

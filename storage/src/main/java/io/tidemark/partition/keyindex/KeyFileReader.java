@@ -1,7 +1,7 @@
 package io.tidemark.partition.keyindex;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.KeyFile;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;

@@ -1,8 +1,8 @@
 package io.tidemark.partition.keyindex;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.ObjectId;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.topic.PartitionId;

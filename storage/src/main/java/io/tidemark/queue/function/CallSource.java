@@ -1,5 +1,8 @@
 package io.tidemark.queue.function;
 
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.LeaseToken;
@@ -16,10 +19,7 @@ import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Redrive;
 import io.tidemark.queue.group.QueueFunction.Settings;
 import io.tidemark.range.PageLimits;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.TimestampType;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;

@@ -1,5 +1,7 @@
 package io.tidemark.queue.function;
 
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.delivery.subscription.SubscriptionStore;
@@ -8,8 +10,6 @@ import io.tidemark.queue.QueueHandle.Choice;
 import io.tidemark.queue.function.RunningCalls.Started;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Pause;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.tidemark.queue.function;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeliveredRecord;
@@ -16,7 +17,6 @@ import io.tidemark.queue.QueueService;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Redrive;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.Topic;

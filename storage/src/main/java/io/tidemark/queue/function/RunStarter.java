@@ -1,10 +1,10 @@
 package io.tidemark.queue.function;
 
+import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueHandle;
 import io.tidemark.queue.QueueHandle.Work;

@@ -1,6 +1,6 @@
 package io.tidemark.queue.group;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.TopicName;
 import java.util.Optional;

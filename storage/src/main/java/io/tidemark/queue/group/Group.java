@@ -1,7 +1,7 @@
 package io.tidemark.queue.group;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.TopicId;
 import java.util.HashMap;
 import java.util.Map;

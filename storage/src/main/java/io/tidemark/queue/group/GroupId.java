@@ -2,8 +2,8 @@ package io.tidemark.queue.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 
 /** The id of a group that can have configs and queues. Kafka's coordinator also accepts longer ids. */
 public record GroupId(String value) {

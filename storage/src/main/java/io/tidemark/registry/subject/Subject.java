@@ -2,7 +2,7 @@ package io.tidemark.registry.subject;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.TopicName;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.store.aws;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;

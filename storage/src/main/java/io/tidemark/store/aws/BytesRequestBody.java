@@ -1,6 +1,6 @@
 package io.tidemark.store.aws;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;

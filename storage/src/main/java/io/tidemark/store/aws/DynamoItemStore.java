@@ -1,6 +1,5 @@
 package io.tidemark.store.aws;
 
-import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -14,6 +13,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.retry.Backoff;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

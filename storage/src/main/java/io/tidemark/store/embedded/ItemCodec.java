@@ -1,6 +1,6 @@
 package io.tidemark.store.embedded;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
 import java.io.ByteArrayOutputStream;

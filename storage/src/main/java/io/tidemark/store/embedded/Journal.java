@@ -1,6 +1,6 @@
 package io.tidemark.store.embedded;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.Closeable;

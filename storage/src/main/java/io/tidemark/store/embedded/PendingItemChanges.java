@@ -1,6 +1,6 @@
 package io.tidemark.store.embedded;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.embedded.EmbeddedDatabaseSerializers.EncodedItem;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package io.tidemark.store.metered;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ForwardingObjectStore;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;

@@ -2,7 +2,7 @@ package io.tidemark.maintenance.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.SeededTestRunner;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.tidemark.maintenance.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.TopicConfig;
 import java.time.Instant;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.tidemark.ops.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
@@ -20,7 +21,6 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;

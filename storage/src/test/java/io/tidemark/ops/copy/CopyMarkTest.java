@@ -2,9 +2,9 @@ package io.tidemark.ops.copy;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.UnfinishedCopy;
-import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.tidemark.Tidemark;
 import io.tidemark.cluster.access.AccessStore;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.ops.migration.release.JavaApi;
 import io.tidemark.ops.migration.release.SampleWriter;
 import io.tidemark.range.Histogram;
 import io.tidemark.range.RangeSelection;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.ItemStore;
 import io.tidemark.table.TableStatus;
 import io.tidemark.topic.TopicName;

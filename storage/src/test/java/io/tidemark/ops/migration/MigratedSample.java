@@ -3,6 +3,7 @@ package io.tidemark.ops.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.ops.audit.AuditScope;
@@ -14,7 +15,6 @@ import io.tidemark.ops.migration.release.SampleWriter;
 import io.tidemark.partition.SegmentFinder;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;

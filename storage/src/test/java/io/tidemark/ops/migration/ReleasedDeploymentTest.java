@@ -3,6 +3,7 @@ package io.tidemark.ops.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
@@ -16,7 +17,6 @@ import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.ops.copy.LogCopy;
 import io.tidemark.ops.migration.release.JavaApi;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.ForwardingItemStore;

@@ -3,12 +3,12 @@ package io.tidemark.ops.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.ops.migration.release.JavaApi;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.RuntimeEnvironment;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.KeyFile;
@@ -22,8 +24,6 @@ import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.range.TimeRange;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;

@@ -3,6 +3,7 @@ package io.tidemark.ops.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
@@ -13,7 +14,6 @@ import io.tidemark.maintenance.MergeCommit;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;

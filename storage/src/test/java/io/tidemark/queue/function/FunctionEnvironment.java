@@ -3,6 +3,8 @@ package io.tidemark.queue.function;
 import static io.tidemark.simulation.TestEnvironment.value;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.queue.QueueAdmin;
@@ -13,9 +15,7 @@ import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Settings;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.HeadChangeNotifyingItemStore;

@@ -9,11 +9,11 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.queue.function.FunctionEnvironment.Invocation;
 import io.tidemark.queue.group.QueueFunction.Settings;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;

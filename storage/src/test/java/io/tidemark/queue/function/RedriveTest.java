@@ -11,14 +11,14 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.QueueFunction.Settings;
 import io.tidemark.record.BatchWriter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;

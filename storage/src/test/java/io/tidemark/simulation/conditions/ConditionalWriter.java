@@ -3,6 +3,8 @@ package io.tidemark.simulation.conditions;
 import static io.tidemark.simulation.TopicEnvironment.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ConditionalWriteOutcome;
 import io.tidemark.produce.ConditionalWriteOutcome.Reason;
@@ -13,9 +15,7 @@ import io.tidemark.produce.ProduceRecordsRequest.RecordWithPartition;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.WriteCondition;
 import io.tidemark.produce.WriteCondition.Scope;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.conditions.LogHistory.Entry;
 import io.tidemark.simulation.run.SimulatedProcess;

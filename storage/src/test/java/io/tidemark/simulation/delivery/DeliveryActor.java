@@ -1,6 +1,6 @@
 package io.tidemark.simulation.delivery;
 
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.simulation.PrefixFilter;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;

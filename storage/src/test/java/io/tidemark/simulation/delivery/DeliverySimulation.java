@@ -4,13 +4,13 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.HeadChangeNotifyingItemStore;
 import io.tidemark.simulation.PrefixFilter;

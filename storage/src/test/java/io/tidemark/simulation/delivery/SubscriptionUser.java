@@ -1,8 +1,8 @@
 package io.tidemark.simulation.delivery;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.SubscriptionRequest;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.PrefixFilter;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;

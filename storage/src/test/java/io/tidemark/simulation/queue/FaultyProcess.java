@@ -3,8 +3,8 @@ package io.tidemark.simulation.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;

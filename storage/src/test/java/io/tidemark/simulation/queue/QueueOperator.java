@@ -4,13 +4,13 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
 import io.tidemark.queue.group.QueueEntry;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicConfigChange;

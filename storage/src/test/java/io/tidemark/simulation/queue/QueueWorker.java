@@ -1,12 +1,12 @@
 package io.tidemark.simulation.queue;
 
+import io.tidemark.common.RequestDeadline;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.Acknowledgements;
 import io.tidemark.queue.Received;
 import io.tidemark.queue.ReceivedRecord;
 import io.tidemark.queue.RecordLock;
 import io.tidemark.range.PageLimits;
-import io.tidemark.record.RequestDeadline;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -3,6 +3,8 @@ package io.tidemark.simulation.queue;
 import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -11,8 +13,6 @@ import io.tidemark.queue.QueueName;
 import io.tidemark.queue.RecordLock;
 import io.tidemark.queue.function.QueueFunctionService;
 import io.tidemark.queue.group.QueueFunction.Settings;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.queue.QueueModel.Position;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;

@@ -2,6 +2,7 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.DeleteRecordsRequest;
@@ -11,7 +12,6 @@ import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailSealer;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemQueryResult;

@@ -2,12 +2,12 @@ package io.tidemark.simulation.run;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.pacing.Sender;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemStore;

@@ -2,12 +2,12 @@ package io.tidemark.simulation.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.producer.ProducerAndTransactionNumber;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;

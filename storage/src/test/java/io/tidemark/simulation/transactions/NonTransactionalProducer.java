@@ -2,9 +2,9 @@ package io.tidemark.simulation.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.transaction.InitProducerIdParameters;

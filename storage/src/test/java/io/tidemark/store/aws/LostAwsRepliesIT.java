@@ -2,11 +2,11 @@ package io.tidemark.store.aws;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.BatchAppendResult;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.aws.LogWithLostRequests.FetchedValue;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.tidemark.store.aws;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ObjectWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

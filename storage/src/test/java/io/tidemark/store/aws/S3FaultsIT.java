@@ -4,7 +4,7 @@ import static io.tidemark.store.aws.LossyAwsConnection.assertUnavailable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.SeededTestRunner;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Nightly;
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.StoreUnavailableException;

@@ -2,9 +2,9 @@ package io.tidemark.store.aws;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -14,8 +16,6 @@ import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.ops.migration.release.JavaApi;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TestEnvironment;

@@ -1,6 +1,6 @@
 package io.tidemark.store.embedded;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

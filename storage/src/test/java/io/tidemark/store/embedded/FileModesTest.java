@@ -2,7 +2,7 @@ package io.tidemark.store.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.embedded.files.FileOpener;
 import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.files.UninterruptibleFile;

@@ -3,8 +3,8 @@ package io.tidemark.schemas.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.common.Bytes;
 import io.tidemark.fuzz.FuzzedParser;
-import io.tidemark.record.Bytes;
 import io.tidemark.schemas.avro.AvroSchema;
 import io.tidemark.schemas.protobuf.ProtobufSchema;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import static io.tidemark.server.kafka.SlowConsumersIT.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.ExpandingBatches;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;

@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.admin;
 
 import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.topic.TopicName;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.ErrorTexts;
 import io.tidemark.topic.Topic;

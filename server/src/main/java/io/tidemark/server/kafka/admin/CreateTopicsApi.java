@@ -6,8 +6,8 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;

@@ -3,8 +3,8 @@ package io.tidemark.server.kafka.admin;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.kafka.records.TopicNameResolver;

@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.NamedTopics;

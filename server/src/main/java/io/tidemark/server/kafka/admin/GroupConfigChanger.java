@@ -1,10 +1,10 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.GroupStore;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;

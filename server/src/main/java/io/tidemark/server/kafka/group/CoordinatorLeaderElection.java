@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.Scheduler;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.topic.Topic;

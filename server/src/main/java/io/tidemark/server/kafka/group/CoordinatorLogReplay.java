@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.group;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.server.kafka.records.TopicNameResolver;

@@ -1,14 +1,14 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerAndTransactionNumber;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;

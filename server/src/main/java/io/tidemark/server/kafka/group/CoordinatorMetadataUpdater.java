@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;

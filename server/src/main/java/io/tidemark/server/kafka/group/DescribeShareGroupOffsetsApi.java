@@ -3,10 +3,10 @@ package io.tidemark.server.kafka.group;
 import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;

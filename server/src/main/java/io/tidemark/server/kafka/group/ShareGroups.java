@@ -1,12 +1,12 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.admin.GroupStore;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.admin.AdminErrors;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;

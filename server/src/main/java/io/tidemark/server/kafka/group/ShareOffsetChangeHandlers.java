@@ -4,11 +4,11 @@ import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.NamedTopics;

@@ -3,10 +3,10 @@ package io.tidemark.server.kafka.group;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.CoordinatorLogWriter.Transaction;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;

@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.network;
 
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import java.util.List;
 import org.apache.kafka.common.errors.KafkaStorageException;

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.network;
 
 import io.tidemark.cluster.ServerRegistry.Identity;
-import io.tidemark.record.Sha256;
+import io.tidemark.common.Sha256;
 import io.tidemark.server.access.Scram;
 import io.tidemark.server.access.Users;
 import java.nio.charset.StandardCharsets;

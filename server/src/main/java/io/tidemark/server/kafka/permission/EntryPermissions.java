@@ -3,8 +3,8 @@ package io.tidemark.server.kafka.permission;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.api.invocation.Permissions;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import java.util.List;

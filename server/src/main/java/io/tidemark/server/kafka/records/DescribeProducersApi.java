@@ -1,9 +1,9 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.topic.TopicName;

@@ -2,12 +2,12 @@ package io.tidemark.server.kafka.records;
 
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchResult.FailedFetch;
 import io.tidemark.log.FetchResult.OutOfRange;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;

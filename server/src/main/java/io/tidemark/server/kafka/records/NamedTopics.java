@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.records;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.admin.TopicListPage;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.kafka.network.ResponseSize;
 import io.tidemark.topic.Topic;

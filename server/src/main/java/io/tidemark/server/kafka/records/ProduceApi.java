@@ -1,17 +1,17 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.RecordError;
+import io.tidemark.common.RequestDeadline;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.pacing.EarlyFlushCause;
 import io.tidemark.produce.pacing.Sender;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.RecordError;
-import io.tidemark.record.RequestDeadline;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.cost.EarlyClients;
 import io.tidemark.server.kafka.cluster.Broker;

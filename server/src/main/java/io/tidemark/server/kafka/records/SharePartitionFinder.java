@@ -3,12 +3,12 @@ package io.tidemark.server.kafka.records;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueuePartition;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.topic.Topic;
 import java.util.HashMap;

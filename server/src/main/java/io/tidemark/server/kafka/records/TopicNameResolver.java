@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;

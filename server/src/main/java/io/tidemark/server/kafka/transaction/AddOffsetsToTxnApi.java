@@ -1,9 +1,9 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicPartition;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.transaction.InitProducerIdParameters;

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.transaction;
 
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.ResultOrError;
+import io.tidemark.common.KafkaError;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.network.RetriedErrors;
 import org.apache.kafka.common.protocol.ApiKeys;
 

@@ -2,9 +2,9 @@ package io.tidemark.server.kafka.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupConfigKey;
-import io.tidemark.record.ResultOrError;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.store.embedded.files;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,7 +1,7 @@
 package io.tidemark.store.embedded.objects;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoreUnavailableException;

@@ -1,8 +1,8 @@
 package io.tidemark.store.embedded.objects;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.KafkaError;
 import io.tidemark.record.CorruptBatchException;
-import io.tidemark.record.KafkaError;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.DirectorySync;

@@ -3,8 +3,8 @@ package io.tidemark.store.embedded.objects;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.HeapShare;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;

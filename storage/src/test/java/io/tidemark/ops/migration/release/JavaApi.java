@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.toSet;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
@@ -17,8 +19,6 @@ import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.Bytes;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The Java API of release 0.2.0, and so of every later one. */
+/** Reads and writes a sample with today's code. The writers of samples have their own copy, in {@code releases}. */
 public record JavaApi(Tidemark log) implements ReleaseApi {
 
     @Override

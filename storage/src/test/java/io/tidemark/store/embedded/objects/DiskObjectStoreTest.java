@@ -3,7 +3,7 @@ package io.tidemark.store.embedded.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectStoreContract;

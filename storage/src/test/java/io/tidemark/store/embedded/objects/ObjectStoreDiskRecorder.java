@@ -1,6 +1,6 @@
 package io.tidemark.store.embedded.objects;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.embedded.files.FileOpener;
 import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.files.UninterruptibleFile;

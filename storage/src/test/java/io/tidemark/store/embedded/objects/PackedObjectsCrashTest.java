@@ -3,7 +3,7 @@ package io.tidemark.store.embedded.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;

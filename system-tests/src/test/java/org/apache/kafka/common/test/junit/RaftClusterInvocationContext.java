@@ -3,8 +3,8 @@ package org.apache.kafka.common.test.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.GroupId;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.TestServer;
 import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;

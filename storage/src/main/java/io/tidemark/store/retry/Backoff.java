@@ -1,4 +1,4 @@
-package io.tidemark.store;
+package io.tidemark.store.retry;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;

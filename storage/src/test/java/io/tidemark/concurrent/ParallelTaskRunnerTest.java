@@ -1,4 +1,4 @@
-package io.tidemark.partition;
+package io.tidemark.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.tidemark.record;
+package io.tidemark.common;
 
 /** Tells apart errors that share a code. Clients get it as {@code error_name}. */
 public enum ErrorName {

@@ -1,5 +1,7 @@
-package io.tidemark.store;
+package io.tidemark.store.retry;
 
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import java.time.Duration;
 import java.util.function.Supplier;

@@ -1,8 +1,9 @@
-package io.tidemark.store;
+package io.tidemark.store.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.simulation.ManualClock;
+import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

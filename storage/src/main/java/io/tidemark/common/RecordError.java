@@ -1,4 +1,4 @@
-package io.tidemark.record;
+package io.tidemark.common;
 
 /**
  * The error of one record in a rejected batch.

@@ -1,4 +1,4 @@
-package io.tidemark.record;
+package io.tidemark.common;
 
 import java.io.DataOutput;
 import java.io.IOException;
@@ -45,8 +45,11 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(copy);
     }
 
-    /** Returns the buffer's remaining bytes. Copies them only if the buffer has no array. */
-    static Bytes shareOrCopy(ByteBuffer buffer) {
+    /**
+     * Returns the buffer's remaining bytes. Copies them only if the buffer has no array, so the caller must not change
+     * the buffer's content afterwards.
+     */
+    public static Bytes shareOrCopy(ByteBuffer buffer) {
         return buffer.hasArray()
                 ? new Bytes(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining())
                 : copyOf(buffer);
@@ -108,7 +111,7 @@ public final class Bytes implements Comparable<Bytes> {
      * Returns a writable buffer that shares the bytes of this object. Some of Kafka's record classes need such a
      * buffer. Callers must not write to it, because this would change the immutable object.
      */
-    ByteBuffer sharedWritableBuffer() {
+    public ByteBuffer sharedWritableBuffer() {
         return ByteBuffer.wrap(array, from, size).slice();
     }
 

@@ -1,6 +1,11 @@
-package io.tidemark.store;
+package io.tidemark.store.retry;
 
-import io.tidemark.record.Bytes;
+import io.tidemark.common.Bytes;
+import io.tidemark.store.ForwardingObjectStore;
+import io.tidemark.store.ObjectRange;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoredObject;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

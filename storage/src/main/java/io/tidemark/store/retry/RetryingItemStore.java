@@ -1,5 +1,15 @@
-package io.tidemark.store;
+package io.tidemark.store.retry;
 
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.RuntimeEnvironment;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,5 @@
-package io.tidemark.maintenance;
+package io.tidemark.concurrent;
 
-import io.tidemark.partition.ParallelTaskRunner;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,7 +8,7 @@ import java.util.stream.IntStream;
 
 /** Works on {@code count} partitions or items at the same time. A lane that is free takes the next one. Thread-safe. */
 public record Lanes(Executor executor, int count) {
-    static final Lanes ONE = new Lanes(ParallelTaskRunner.CALLER, 1);
+    public static final Lanes ONE = new Lanes(ParallelTaskRunner.CALLER, 1);
 
     public <T> void forEach(List<T> elements, Consumer<T> work) {
         AtomicInteger next = new AtomicInteger();

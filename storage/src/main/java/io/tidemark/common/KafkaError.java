@@ -1,4 +1,4 @@
-package io.tidemark.record;
+package io.tidemark.common;
 
 /**
  * The Kafka errors that Tidemark returns, with the same names and codes as in Kafka.

@@ -1,4 +1,4 @@
-package io.tidemark.record;
+package io.tidemark.common;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

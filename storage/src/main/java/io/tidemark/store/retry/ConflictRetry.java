@@ -1,5 +1,6 @@
-package io.tidemark.store;
+package io.tidemark.store.retry;
 
+import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,5 @@
-package io.tidemark.partition;
+package io.tidemark.concurrent;
 
-import io.tidemark.concurrent.CpuBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -68,7 +67,7 @@ public final class ParallelTaskRunner {
         });
     }
 
-    static void submit(Executor executor, Runnable task) {
+    public static void submit(Executor executor, Runnable task) {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
@@ -102,7 +101,7 @@ public final class ParallelTaskRunner {
         return results;
     }
 
-    static RuntimeException unchecked(Throwable failure) {
+    public static RuntimeException unchecked(Throwable failure) {
         if (failure instanceof Error error) {
             throw error;
         }

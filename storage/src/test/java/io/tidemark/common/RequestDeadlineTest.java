@@ -1,4 +1,4 @@
-package io.tidemark.record;
+package io.tidemark.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
