@@ -461,24 +461,27 @@ paths:
         for each record, in the order of the request. Only for a single record is that one JSON document, which a
         generated client can read. With more, such a client fails after the records are stored.
 
-        The body is one record, or up to 5,000 records as JSON objects that follow one another, or as an array. Status
-        200 means that at least one is stored: check the `error_code` of each report. If none is stored, the reports come
-        with the status of their error.
+        The body is one record, or up to 5,000 records as JSON objects that follow one another, or as an array.
+        **Status 200 means that every record is stored.** This differs from Confluent's REST Proxy, which responds with
+        200 even if records have failed.
 
-        The records for one partition become one batch, in their order. If they exceed the topic's `max.message.bytes`
-        (1 MiB by default), they become several. After one of these has failed, the later records of its partition get
-        OPERATION_NOT_ATTEMPTED. A record that alone exceeds the limit is such a batch, and gets MESSAGE_TOO_LARGE. A
-        request with an idempotency key or a producer id is not split: all records for that partition get
+        One invalid record refuses the whole request, with the status of its error. Nothing is stored, and the other
+        records get OPERATION_NOT_ATTEMPTED. Correct the record or leave it out, and send the request again, also with
+        the same idempotency key. A record is invalid if the topic's rules refuse it, if its partition does not exist,
+        or if it exceeds the topic's `max.message.bytes` (1 MiB by default) or 4,400,000 bytes.
+
+        The records for one partition become one batch, in their order. If they exceed `max.message.bytes` together,
+        they become several batches. A request with an idempotency key or a producer id is not split: its records get
         MESSAGE_TOO_LARGE, and the message says how many fit.
 
-        An invalid record does not affect the others. Nor does one with more than 4,400,000 bytes of key, value and
-        headers, which gets MESSAGE_TOO_LARGE. But with an idempotency key, nothing is stored, and the other records get
-        OPERATION_NOT_ATTEMPTED. Correct the record or leave it out, and send the request again with the same key. With a
-        producer id, nothing is stored either.
+        After a temporary failure, status 503 with `Retry-After` means that this request stored nothing: send it again.
+        Status 504 means that some records are or may be stored, and has the reports. With an idempotency key or a
+        producer id, send the same request again. Otherwise send only the records whose `error_code` is neither 200
+        (stored) nor 50400 (unknown). After a batch has failed, the later records of its partition get
+        OPERATION_NOT_ATTEMPTED.
 
-        If nothing was stored for a temporary reason, the whole request returns 503 with `Retry-After`: send it again.
-        With an idempotency key or a producer id, this is so if any record failed for a temporary reason. If it is
-        unknown whether a record was stored, its report has the error REQUEST_TIMED_OUT, whose status is 504.
+        If an idempotency key is reused with other content, the status is 422, and each record that differs gets 42200.
+        Each partition remembers its own keys, so such a request still stores its records for other partitions.
 
         The fields of the producer (`producer_id` and so on) are in the first object or in headers.
       parameters:
@@ -708,7 +711,10 @@ paths:
       summary: Append records with ids
       description: |
         The route for programs: body and answer are one JSON document each. A record is stored only if its id is among
-        the `successes`. Batches, errors and retries are as for `POST …/records`.
+        the `successes`. **Status 207 means that at least one record is stored,** as in Confluent's REST Proxy. An invalid
+        record does not affect the others, unless the request has an idempotency key or a producer id and the record's
+        partition exists. If such a request is stored only in part because of a temporary failure, it gets status 504:
+        send the same request again. Batches and errors are otherwise as for `POST …/records`.
 
         With a `condition`, the entries are one batch for one partition: all are among the `successes`, or all among the
         `failures`. On a server, the caller also needs the right to read the topic. These answers are for the whole
@@ -771,7 +777,7 @@ paths:
 
         Status 413: the record exceeds the topic's `max.message.bytes`, or 4,400,000 bytes. 422: the topic's rules refuse
         it, or its idempotency key belongs to a record with other content. 429 and 503: send it again. 504: it is unknown
-        whether it was stored, and a retry can store it twice. With an idempotency key, that case gets 503.
+        whether it was stored, and a retry without an idempotency key can store it twice.
       parameters:
         - name: key
           in: query
@@ -3456,7 +3462,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     RecordsRefused:
-      description: an error of the whole request, or the reports of a request that has stored no record
+      description: an error of the whole request, or the reports of a request that has not stored all its records
       content:
         application/json:
           schema:
@@ -3464,7 +3470,7 @@ components:
               - $ref: "#/components/schemas/Problem"
               - $ref: "#/components/schemas/RecordReport"
     EntriesRefused:
-      description: an error of the whole request, or the reports of a request that has stored no record
+      description: an error of the whole request, or the reports of a request that has stored no record or must be repeated
       content:
         application/json:
           schema:
@@ -4015,7 +4021,7 @@ components:
         | UNKNOWN_FIELD | this release does not know the `field` of the body |
         | TOO_MANY_RECORDS | send the same records in smaller requests |
         | TOO_LARGE | a single record, or a batch of Kafka, is too large |
-        | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records |
+        | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records, or with `content_differs` for other content |
         | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
         | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` names it |
         | PAGE_TOKEN_REFUSED | the `page_token` is damaged, is for another topic or query, or lies above the end of a restored log; start again without it |
@@ -5295,8 +5301,6 @@ components:
           $ref: "#/components/schemas/PayloadReport"
         repeated:
           $ref: "#/components/schemas/Repeated"
-        content_differs:
-          $ref: "#/components/schemas/ContentDiffers"
     Repeated:
       description: |
         Present and true if an earlier request with the same idempotency key or sequence number has stored a record at
@@ -5304,8 +5308,9 @@ components:
       type: boolean
     ContentDiffers:
       description: |
-        Present and true, with a `warning`, if a repeated record differs from the stored one. It is absent if retention or
-        compaction has removed that one.
+        Present and true, with the error 42200, if a repeated record differs from the stored one. The report then has the
+        position of the stored record. It is absent if retention or compaction has removed that one. In a conditional
+        write, all entries have it if one differs.
       type: boolean
     RecordReport:
       description: a stored record, or the error of a record that was not stored
@@ -5379,6 +5384,21 @@ components:
               record_errors: {type: array}
               warning:
                 $ref: "#/components/schemas/Warning"
+              content_differs:
+                $ref: "#/components/schemas/ContentDiffers"
+              repeated:
+                $ref: "#/components/schemas/Repeated"
+              cluster_id: {type: string}
+              topic_name: {type: string}
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+              offset:
+                $ref: "#/components/schemas/Offset"
+              timestamp: {type: integer, format: int64}
+              key:
+                $ref: "#/components/schemas/PayloadReport"
+              value:
+                $ref: "#/components/schemas/PayloadReport"
             additionalProperties: false
       additionalProperties: false
     ProducedBatch:

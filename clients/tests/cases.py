@@ -98,6 +98,17 @@ class Writing(Case):
             self.assertEqual((answer["stored"], answer["refused"][0], answer["unknown"]), ([0, 1, 2, 3, 4], 5, []))
             self.assertEqual(self.texts(), [*"abcde"])
 
+    def test_other_records_of_a_request_are_stored_around_a_missing_partition_or_an_invalid_record_without_keys(self):
+        lost = keyed("k", "lost", partition=9)
+        for bad, key in (lost, True), (WRONG_CLOCK, False), (lost, False):
+            self.topic += "-2"
+            self.create()
+            records = [keyed("k", "a"), bad, keyed("k", "b"), bad, keyed("k", "c")]
+
+            answer = self.fails("3 stored, 2 refused", "write_all", records=records, idempotency_key=key)
+
+            self.assertEqual((answer["stored"], answer["refused"], self.texts()), ([0, 2, 4], [1, 3], [*"abc"]))
+
     def test_invalid_record_does_not_take_those_before_it(self):
         self.create(cleanup_policy="compact")
         records = [{"value": text(str(n)), "key": None if n == 6 else text("k")} for n in range(9)]
@@ -376,7 +387,7 @@ class OwnKey(Case):
         self.create(partitions=2, max_message_bytes=2000)
         values = ["a", "b", "c" * 3000, "d", "e"]
         records = [{"value": text(value), "partition": int(value == "e")} for value in values]
-        self.assertEqual(self.write_job(records=records)["stored"], [4] if HOST == "release" else [])
+        self.assertEqual(self.write_job(records=records)["stored"], [])
 
         self.configure("max.message.bytes", 9000)
 

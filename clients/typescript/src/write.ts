@@ -93,6 +93,9 @@ export function requireMany(records: Many): Many {
 const blamesARecord = ({ status, kafkaError }: TidemarkError): boolean =>
   status === 413 || status === 422 || (status === 400 && !kafkaError);
 
+/** Returns whether the record has only failed because of another one. */
+const isInnocent = (error: TidemarkError): boolean => error.kafkaError === "OPERATION_NOT_ATTEMPTED";
+
 /** Returns whether only the request is too large. A gateway says that with a bare status. */
 const isOnlyTooMany = ({ status, fields }: TidemarkError): boolean =>
   fields.error_name ? fields.error_name === "TOO_MANY_RECORDS" : status === 413;
@@ -234,6 +237,13 @@ export class Writer {
       const errors = failures.map(([, error]) => error);
       const isKnown = !errors.some((error) => error.mayHaveApplied);
       const pause = pauseMs(attempt);
+      const blamed = failures.filter(([, error]) => !isInnocent(error));
+      const others = failures.filter(([, error]) => isInnocent(error)).map(([entry]) => entry);
+      if (blamed.length && others.length && blamed.every(([, error]) => this.#maySkip(error))) {
+        // The API stores nothing of a request with a refused record, so the others are sent again without it.
+        await this.store(others);
+        return this.#failAll(blamed);
+      }
       if (isKnown && batch.length > 1 && this.#mayHalve(errors)) {
         return this.#halve(batch, errors);
       }
@@ -288,12 +298,18 @@ export class Writer {
 
   /** The cause is the first error of a record that has not only failed because of another one. */
   #failAll(failures: Failure[]): void {
-    const [first, second] = failures.filter(([, error]) => error.kafkaError !== "OPERATION_NOT_ATTEMPTED");
+    const [first, second] = failures.filter(([, error]) => !isInnocent(error));
     if (first) {
       this.cause = first[1];
       this.#culprit = !second && blamesARecord(first[1]) ? first[0].number : undefined;
     }
     failures.forEach(([entry, error]) => this.fail(entry.number, asSent(entry), error));
+  }
+
+  /** Returns whether the other records of a request are still stored if one is refused with this error. */
+  #maySkip(error: TidemarkError): boolean {
+    // With the caller's key, a repeated call with the corrected record would store the others again.
+    return !this.ownKey && (error.status === 404 || (error.status === 422 && !this.#sendsKeys));
   }
 
   #mayHalve(errors: TidemarkError[]): boolean {
@@ -383,7 +399,7 @@ export class Writer {
     const error = new TidemarkError(message, Math.floor(report.error_code / 100), report.kafka_error);
     error.fields = { ...report };
     error.mayHaveApplied = error.kafkaError === "REQUEST_TIMED_OUT" || error.status === 500;
-    error.isTemporary = error.status === 503 || error.kafkaError === "OPERATION_NOT_ATTEMPTED";
+    error.isTemporary = error.status === 503 || isInnocent(error);
     return error;
   }
 

@@ -130,8 +130,13 @@ class Writer:
             batch = [entry for entry, _ in failures]
             errors = [error for _, error in failures]
             attempt += 1
+            blamed = [(entry, error) for entry, error in failures if not _is_innocent(error)]
             if any(error._may_have_applied for error in errors):
                 self._fail(failures)
+            elif 0 < len(blamed) < len(failures) and all(self._may_skip(error) for _, error in blamed):
+                # The API stores nothing of a request with a refused record, so the others are sent again without it.
+                self.store([entry for entry, error in failures if _is_innocent(error)])
+                self._fail(blamed)
             elif len(batch) > 1 and self._may_halve(errors):
                 self._halve(batch, errors)
                 return
@@ -142,6 +147,11 @@ class Writer:
                 self._fail(failures)
             return
         self.give_up(batch)
+
+    def _may_skip(self, error: TidemarkError) -> bool:
+        """Returns whether the other records of a request are still stored if one is refused with this error."""
+        # With the caller's key, a repeated call with the corrected record would store the others again.
+        return self._own_key is None and (error.status == 404 or (error.status == 422 and not self._sends_keys))
 
     def _may_halve(self, errors: list[TidemarkError]) -> bool:
         if self._own_key is None:
@@ -208,12 +218,12 @@ class Writer:
         error = TidemarkError(message, report["error_code"] // 100, report.get("kafka_error"))
         error._fields = report
         error._may_have_applied = error.kafka_error == "REQUEST_TIMED_OUT" or error.status == 500
-        error._is_temporary = error.status == 503 or error.kafka_error == "OPERATION_NOT_ATTEMPTED"
+        error._is_temporary = error.status == 503 or _is_innocent(error)
         return error
 
     def _fail(self, failures: list[tuple[Entry, TidemarkError]]) -> None:
         """The cause is the first error of a record that has not only failed because of another one."""
-        blamed = [(entry, error) for entry, error in failures if error.kafka_error != "OPERATION_NOT_ATTEMPTED"]
+        blamed = [(entry, error) for entry, error in failures if not _is_innocent(error)]
         if blamed:
             entry, self.cause = blamed[0]
             self._culprit = entry.number if len(blamed) == 1 and _blames_a_record(self.cause) else None
@@ -298,6 +308,11 @@ def _checked_key(given: str | UUID | int) -> str:
     if not (isinstance(key, str) and re.fullmatch("[!-~]{1,200}", key)):
         raise ValueError("An idempotency key has 1 to 200 characters of ASCII, without spaces.")
     return key
+
+
+def _is_innocent(error: TidemarkError) -> bool:
+    """Returns whether the record has only failed because of another one."""
+    return error.kafka_error == "OPERATION_NOT_ATTEMPTED"
 
 
 def _is_only_too_many(error: TidemarkError) -> bool:

@@ -332,7 +332,12 @@ public final class Tidemark {
      * @return one result for each record, in the order of the request
      */
     public List<ResultOrError<RecordAppendResult>> produceRecords(ProduceRecordsRequest request) {
-        return appendRecords.produce(request);
+        return appendRecords.produce(request, RecordProduceService.OnInvalid.APPEND_OTHERS);
+    }
+
+    /** Returns the object that appends single records. It is internal, and may change. */
+    public RecordProduceService recordWrites() {
+        return appendRecords;
     }
 
     /** Returns the object that appends records on a condition. It is internal, and may change. */

@@ -71,7 +71,7 @@ public record ErasureService(
                 Optional.empty(),
                 Optional.empty());
         // A new topic of the same name must not get the tombstone, because the order goes to this one.
-        return records.produce(request.within(deadline), found.topic())
+        return records.produce(request.within(deadline), found.topic(), RecordProduceService.OnInvalid.APPEND_OTHERS)
                 .get(0)
                 .then(stored -> announceAndStore(
                         found, new Order(stored.offset(), stored.timestampMs(), 0, stored.timestampMs())));

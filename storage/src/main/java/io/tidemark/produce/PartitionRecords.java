@@ -16,33 +16,40 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * The records of one request that go to the same partition, with their indexes in the request. They are appended in
- * parts, each of which is one batch. Used by one thread.
+ * Records of one request that go to the same partition, with their indexes in the request. They are split into parts,
+ * each of which is one batch. Used by one thread.
  */
 final class PartitionRecords {
-    private static final KafkaErrorDetails AFTER_FAILED_PART = new KafkaErrorDetails(
+    static final KafkaErrorDetails AFTER_FAILED_PART = new KafkaErrorDetails(
             KafkaError.OPERATION_NOT_ATTEMPTED,
             "The record was not stored, because an earlier record for its partition has failed. Send it again.");
 
-    private static final KafkaErrorDetails BESIDE_INVALID_RECORD = new KafkaErrorDetails(
+    static final KafkaErrorDetails OTHER_RECORD_REFUSED = new KafkaErrorDetails(
             KafkaError.OPERATION_NOT_ATTEMPTED,
             "The record was not stored, because another record of its request is refused. Send it again.");
 
     private final int partition;
     private final boolean isOneBatch;
-    private final Map<Integer, ResultOrError<RecordAppendResult>> answers = new HashMap<>();
 
-    /** The records that have no answer yet. */
-    private List<IndexedRecord> indexedRecords = new ArrayList<>();
+    /** Shared with the parts that were taken. */
+    private final Map<Integer, ResultOrError<RecordAppendResult>> answers;
+
+    // A request can have thousands of parts, so taking one must not copy the rest.
+    private List<NewRecord> records = new ArrayList<>();
+    private List<Integer> requestIndexes = new ArrayList<>();
 
     private int maxPartSize = Integer.MAX_VALUE;
 
-    private record IndexedRecord(int requestIndex, NewRecord newRecord) {}
-
     /** @param isOneBatch whether the records must be stored together or not at all */
     PartitionRecords(int partition, boolean isOneBatch) {
+        this(partition, isOneBatch, new HashMap<>());
+    }
+
+    private PartitionRecords(
+            int partition, boolean isOneBatch, Map<Integer, ResultOrError<RecordAppendResult>> answers) {
         this.partition = partition;
         this.isOneBatch = isOneBatch;
+        this.answers = answers;
     }
 
     boolean isOneBatch() {
@@ -54,93 +61,99 @@ final class PartitionRecords {
     }
 
     void add(int requestIndex, NewRecord newRecord) {
-        indexedRecords.add(new IndexedRecord(requestIndex, newRecord));
+        records.add(newRecord);
+        requestIndexes.add(requestIndex);
     }
 
-    boolean isAnswered() {
-        return indexedRecords.isEmpty();
+    boolean isEmpty() {
+        return records.isEmpty();
     }
 
-    /** Returns the records of the next part: all that have no answer yet, unless {@link #limitPart} was called. */
+    /** Returns the records of the next part: all that are left, unless {@link #limitPart} was called. */
     List<NewRecord> part() {
-        return indexedRecords.stream()
-                .limit(maxPartSize)
-                .map(IndexedRecord::newRecord)
-                .toList();
+        return records.subList(0, Math.min(maxPartSize, records.size()));
     }
 
-    /** Leaves all but the first records to later parts. This holds until a record gets its answer. */
+    /** Leaves all but the first records to later parts. This holds until a record is taken or rejected. */
     void limitPart(int count) {
         maxPartSize = count;
     }
 
+    /** Removes the records of the next part, and returns them. */
+    PartitionRecords takePart() {
+        PartitionRecords taken = new PartitionRecords(partition, /* isOneBatch= */ true, answers);
+        int count = part().size();
+        for (int i = 0; i < count; i++) {
+            taken.add(requestIndexes.get(i), records.get(i));
+        }
+        keep(records.subList(count, records.size()), requestIndexes.subList(count, records.size()));
+        return taken;
+    }
+
     /**
-     * Rejects the invalid records after a failed append, so that the append can be retried without them.
+     * Rejects the invalid records of a batch, so that it can be built again without them.
      *
-     * @param appendError the error of the failed append, which lists the invalid records
+     * @param batchError lists the invalid records
      * @return false, without changing anything, if the error lists no records or all records
      */
-    boolean rejectInvalid(KafkaErrorDetails appendError) {
-        Map<Integer, RecordError> errors = errors(appendError);
-        if (errors.isEmpty() || errors.size() == indexedRecords.size()) {
+    boolean rejectInvalid(KafkaErrorDetails batchError) {
+        Map<Integer, RecordError> errors = errors(batchError);
+        if (errors.isEmpty() || errors.size() == records.size()) {
             return false;
         }
-        List<IndexedRecord> left = new ArrayList<>();
-        for (int i = 0; i < indexedRecords.size(); i++) {
+        PartitionRecords valid = new PartitionRecords(partition, isOneBatch);
+        for (int i = 0; i < records.size(); i++) {
             RecordError error = errors.get(i);
             if (error == null) {
-                left.add(indexedRecords.get(i));
+                valid.add(requestIndexes.get(i), records.get(i));
             } else {
-                answers.put(
-                        indexedRecords.get(i).requestIndex(), ResultOrError.failure(error.error(), error.message()));
+                answers.put(requestIndexes.get(i), ResultOrError.failure(error.error(), error.message()));
             }
         }
-        keep(left);
+        keep(valid.records, valid.requestIndexes);
         return true;
     }
 
-    /** Answers the records of the part, which is stored. {@code results} gets the index of a record in the part. */
-    void partStored(IntFunction<RecordAppendResult> results) {
-        int count = Math.min(maxPartSize, indexedRecords.size());
-        for (int i = 0; i < count; i++) {
-            answers.put(indexedRecords.get(i).requestIndex(), ResultOrError.of(results.apply(i)));
+    /** Sets the results of a stored batch. {@code results} gets the index of a record in the batch. */
+    void stored(IntFunction<RecordAppendResult> results) {
+        for (int i = 0; i < records.size(); i++) {
+            answers.put(requestIndexes.get(i), ResultOrError.of(results.apply(i)));
         }
-        keep(indexedRecords.subList(count, indexedRecords.size()));
     }
 
-    /** Fails the part, and all later records. Otherwise they would overtake those that the client sends again. */
-    void partFailed(KafkaErrorDetails failure) {
-        Map<Integer, RecordError> errors = errors(failure);
-        for (int i = 0; i < indexedRecords.size(); i++) {
-            KafkaErrorDetails common = i < maxPartSize ? failure : AFTER_FAILED_PART;
+    /** Fails all records. Those that the error lists get their own error. */
+    void failed(KafkaErrorDetails failure) {
+        failed(errors(failure), failure);
+    }
+
+    /** Fails the records of a request that appends nothing. Those that are not to blame get {@code refusal}. */
+    void requestRefused(ResultOrError<?> batch, KafkaErrorDetails refusal) {
+        if (batch instanceof ResultOrError.Failure<?> own && !isTooMany(own.details())) {
+            Map<Integer, RecordError> errors = errors(own.details());
+            failed(errors, errors.isEmpty() ? own.details() : refusal);
+        } else {
+            failed(refusal);
+        }
+    }
+
+    private void failed(Map<Integer, RecordError> errors, KafkaErrorDetails others) {
+        ResultOrError<RecordAppendResult> common = ResultOrError.failure(
+                new KafkaErrorDetails(others.error(), others.message(), List.of(), others.name()));
+        for (int i = 0; i < records.size(); i++) {
             RecordError own = errors.get(i);
             answers.put(
-                    indexedRecords.get(i).requestIndex(),
-                    own == null
-                            ? ResultOrError.failure(
-                                    new KafkaErrorDetails(common.error(), common.message(), List.of(), common.name()))
-                            : ResultOrError.failure(own.error(), own.message()));
+                    requestIndexes.get(i), own == null ? common : ResultOrError.failure(own.error(), own.message()));
         }
-        keep(List.of());
     }
 
-    /** Fails all records of a request that has an invalid one. Only those that are to blame get another error. */
-    void requestRefused(ResultOrError<?> own) {
-        KafkaErrorDetails failure = own instanceof ResultOrError.Failure<?> refused
-                        && !refused.details().name().equals(Optional.of(ErrorName.TOO_MANY_RECORDS))
-                ? refused.details()
-                : BESIDE_INVALID_RECORD;
-        partFailed(
-                failure.recordErrors().isEmpty()
-                        ? failure
-                        : new KafkaErrorDetails(
-                                BESIDE_INVALID_RECORD.error(),
-                                BESIDE_INVALID_RECORD.message(),
-                                failure.recordErrors()));
+    /** Returns whether each record of a batch is valid, but they do not fit together. */
+    static boolean isTooMany(KafkaErrorDetails error) {
+        return error.name().equals(Optional.of(ErrorName.TOO_MANY_RECORDS));
     }
 
-    private void keep(List<IndexedRecord> unanswered) {
-        indexedRecords = new ArrayList<>(unanswered);
+    private void keep(List<NewRecord> left, List<Integer> leftIndexes) {
+        records = left;
+        requestIndexes = leftIndexes;
         maxPartSize = Integer.MAX_VALUE;
     }
 

@@ -34,8 +34,8 @@ import java.util.function.IntFunction;
 
 /**
  * Appends single records. Chooses their partitions as Kafka's producer does, and creates one batch for each partition.
- * Invalid records are rejected, and the valid records are appended. Records that exceed one batch become several, which
- * are appended one after the other. Thread-safe.
+ * Records that exceed one batch become several, which are appended one after the other. All batches are validated
+ * before the first one is appended. Thread-safe.
  *
  * <p>In an idempotent request, nothing is appended if one of its records is invalid. The client can then correct that
  * record or leave it out, and safely resend the request. Its records are never split, because the parts could differ
@@ -47,6 +47,16 @@ public final class RecordProduceService {
     private final PartitionReader reader;
     private final IdleProducerStore idleProducers;
     private final RuntimeEnvironment environment;
+
+    /** What happens to the valid records of a request that also has invalid ones. */
+    public enum OnInvalid {
+        APPEND_OTHERS,
+        /** The valid records get OPERATION_NOT_ATTEMPTED. A partition that does not exist makes its records invalid. */
+        APPEND_NOTHING
+    }
+
+    /** The records of one batch, and that batch or the reason why it cannot be appended. */
+    private record Part(PartitionRecords records, ResultOrError<PendingBatch> batch) {}
 
     public RecordProduceService(
             BatchProduceService append,
@@ -62,7 +72,7 @@ public final class RecordProduceService {
     }
 
     /** Appends the records. Returns the results in the order of the request. */
-    public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
+    public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request, OnInvalid onInvalid) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
         // If the topic lookup throws, guard() turns the exception into a Kafka error. guard() needs a partition only
@@ -74,10 +84,10 @@ public final class RecordProduceService {
         if (topic instanceof ResultOrError.Failure<Topic> refused) {
             return Collections.nCopies(request.records().size(), ResultOrError.failure(refused.details()));
         }
-        return produce(request, ((ResultOrError.Success<Topic>) topic).value());
+        return produce(request, ((ResultOrError.Success<Topic>) topic).value(), onInvalid);
     }
 
-    List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request, Topic topic) {
+    List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request, Topic topic, OnInvalid onInvalid) {
         List<PartitionRecords> groups = grouped(request, topic);
         if (request.producer().isPresent() && groups.size() > 1) {
             return refused(
@@ -91,50 +101,99 @@ public final class RecordProduceService {
                     "An idempotent record needs a key or a partition. Otherwise it could go to another partition when"
                             + " you send it again, and would not be recognised as a duplicate.");
         }
-        for (List<PartitionRecords> open = groups; !open.isEmpty(); ) {
-            appendNextParts(request, topic, open);
-            open = open.stream().filter(group -> !group.isAnswered()).toList();
+        List<List<Part>> partsByPartition = groups.stream()
+                .map(group -> split(request, topic, group, onInvalid))
+                .toList();
+        List<Part> parts = partsByPartition.stream().flatMap(List::stream).toList();
+        Optional<KafkaErrorDetails> refusal = refusalOfAll(request, topic, parts, onInvalid);
+        if (refusal.isPresent()) {
+            parts.forEach(part -> part.records().requestRefused(part.batch(), refusal.get()));
+        } else {
+            appendInOrder(partsByPartition);
         }
         Map<Integer, ResultOrError<RecordAppendResult>> answers = new TreeMap<>();
         groups.forEach(group -> answers.putAll(group.answers()));
         return List.copyOf(answers.values());
     }
 
-    /** Appends one batch to the partition of each group. */
-    private void appendNextParts(ProduceRecordsRequest request, Topic topic, List<PartitionRecords> groups) {
-        List<ResultOrError<PendingBatch>> batches =
-                groups.stream().map(group -> batch(request, topic, group)).toList();
-        if (batches.stream().anyMatch(RecordProduceService::hasInvalidRecord) && isKeyUnused(request, topic, groups)) {
-            for (int i = 0; i < groups.size(); i++) {
-                groups.get(i).requestRefused(batches.get(i));
-            }
-            return;
+    private List<Part> split(ProduceRecordsRequest request, Topic topic, PartitionRecords group, OnInvalid onInvalid) {
+        List<Part> parts = new ArrayList<>();
+        while (!group.isEmpty()) {
+            ResultOrError<PendingBatch> batch = batch(request, topic, group, onInvalid);
+            parts.add(new Part(group.takePart(), batch));
         }
-        List<ResultOrError<BatchAppendResult>> produced =
-                append.begin(batches, Optional.empty()).get();
-        for (int i = 0; i < groups.size(); i++) {
-            answerPart(groups.get(i), batches.get(i), produced.get(i));
+        return parts;
+    }
+
+    /** Returns the error for the valid records, if the request must not append them. */
+    private Optional<KafkaErrorDetails> refusalOfAll(
+            ProduceRecordsRequest request, Topic topic, List<Part> parts, OnInvalid onInvalid) {
+        List<KafkaErrorDetails> errors = new ArrayList<>();
+        for (Part part : parts) {
+            if (part.batch() instanceof ResultOrError.Failure<PendingBatch> refused) {
+                errors.add(refused.details());
+            }
+        }
+        boolean isRefused = switch (onInvalid) {
+            case APPEND_NOTHING -> !errors.isEmpty();
+            case APPEND_OTHERS ->
+                request.idempotencyKey().isPresent() && errors.stream().anyMatch(RecordProduceService::blamesARecord);
+        };
+        if (!isRefused) {
+            return Optional.empty();
+        }
+        // Clients send a request in halves only if all its records have this error.
+        KafkaErrorDetails refusal = errors.stream().allMatch(PartitionRecords::isTooMany)
+                ? errors.getFirst()
+                : PartitionRecords.OTHER_RECORD_REFUSED;
+        return switch (isKeyUsed(request, topic, parts)) {
+            case ResultOrError.Failure<Boolean> outage -> Optional.of(outage.details());
+            // Records that an earlier try has stored must get their offsets.
+            case ResultOrError.Success<Boolean> isUsed -> isUsed.value() ? Optional.empty() : Optional.of(refusal);
+        };
+    }
+
+    /** Appends the first batch of each partition, then the second one, and so on. A failure stops its partition. */
+    private void appendInOrder(List<List<Part>> partsByPartition) {
+        List<List<Part>> open = partsByPartition;
+        while (!open.isEmpty()) {
+            List<ResultOrError<PendingBatch>> batches =
+                    open.stream().map(parts -> parts.getFirst().batch()).toList();
+            List<ResultOrError<BatchAppendResult>> produced =
+                    append.begin(batches, Optional.empty()).get();
+            List<List<Part>> next = new ArrayList<>();
+            for (int i = 0; i < open.size(); i++) {
+                Part first = open.get(i).getFirst();
+                List<Part> later = open.get(i).subList(1, open.get(i).size());
+                answerPart(first.records(), first.batch(), produced.get(i));
+                if (produced.get(i) instanceof ResultOrError.Failure<?>) {
+                    // Otherwise they would overtake the records that the client sends again.
+                    later.forEach(part -> part.records().failed(PartitionRecords.AFTER_FAILED_PART));
+                } else if (!later.isEmpty()) {
+                    next.add(later);
+                }
+            }
+            open = next;
         }
     }
 
     /** A batch with too many records does not count: clients send its halves under further keys. */
-    private static boolean hasInvalidRecord(ResultOrError<PendingBatch> batch) {
-        return batch instanceof ResultOrError.Failure<PendingBatch> refused
-                && (!refused.details().recordErrors().isEmpty()
-                        || (isTooLarge(refused) && refused.details().name().isEmpty()));
+    private static boolean blamesARecord(KafkaErrorDetails error) {
+        return !error.recordErrors().isEmpty()
+                || (isTooLarge(ResultOrError.failure(error)) && error.name().isEmpty());
     }
 
-    /** Returns false if that is not certain. Records that an earlier try has stored must get their offsets. */
-    private boolean isKeyUnused(ProduceRecordsRequest request, Topic topic, List<PartitionRecords> groups) {
-        List<Integer> numbers = groups.stream()
-                .map(PartitionRecords::partition)
-                .filter(number -> number < topic.partitionCount())
+    private ResultOrError<Boolean> isKeyUsed(ProduceRecordsRequest request, Topic topic, List<Part> parts) {
+        if (request.idempotencyKey().isEmpty()) {
+            return ResultOrError.of(false);
+        }
+        List<Integer> numbers = parts.stream()
+                .map(part -> part.records().partition())
+                .filter(topic::hasPartition)
                 .toList();
-        return request.idempotencyKey().isPresent()
-                && PartitionErrorConverter.guard(
-                                new TopicPartition(topic.name(), numbers.get(0)),
-                                () -> ResultOrError.of(findKey(request, topic, numbers)))
-                        .equals(ResultOrError.of(Optional.empty()));
+        return PartitionErrorConverter.guard(
+                topic.name(),
+                () -> ResultOrError.of(findKey(request, topic, numbers).isPresent()));
     }
 
     /** Appends all records to one partition as one batch, if the check allows it. */
@@ -144,7 +203,7 @@ public final class RecordProduceService {
         for (int i = 0; i < request.records().size(); i++) {
             group.add(i, request.records().get(i).record());
         }
-        ResultOrError<PendingBatch> pending = batch(request, topic, group);
+        ResultOrError<PendingBatch> pending = batch(request, topic, group, OnInvalid.APPEND_NOTHING);
         answerPart(group, pending, pending.then(batch -> append.appendOnCondition(batch, condition)));
         return List.copyOf(new TreeMap<>(group.answers()).values());
     }
@@ -154,9 +213,9 @@ public final class RecordProduceService {
         ResultOrError<IntFunction<RecordAppendResult>> results =
                 produced.then(stored -> pending.then(batch -> results(batch, stored, group.part())));
         if (results instanceof ResultOrError.Failure<?> failure) {
-            group.partFailed(failure.details());
+            group.failed(failure.details());
         } else {
-            group.partStored(((ResultOrError.Success<IntFunction<RecordAppendResult>>) results).value());
+            group.stored(((ResultOrError.Success<IntFunction<RecordAppendResult>>) results).value());
         }
     }
 
@@ -219,14 +278,15 @@ public final class RecordProduceService {
         return newRecord.partitionByKey(topic.partitionCount()).orElse(keyless);
     }
 
-    private ResultOrError<PendingBatch> batch(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
+    private ResultOrError<PendingBatch> batch(
+            ProduceRecordsRequest request, Topic topic, PartitionRecords group, OnInvalid onInvalid) {
         TopicPartition name = new TopicPartition(topic.name(), group.partition());
         PendingBatch.Client client =
                 new PendingBatch.Client(request.transactionalId(), true, request.deadline(), Optional.empty());
         return PartitionErrorConverter.guard(
                 name,
                 () -> TopicAndPartitionFinder.findWritable(topic, group.partition())
-                        .then(found -> prepare(request, topic, group)
+                        .then(found -> prepare(request, topic, group, onInvalid)
                                 .map(content -> append.accept(name, found, content, client))));
     }
 
@@ -249,11 +309,13 @@ public final class RecordProduceService {
                 .isPresent();
     }
 
-    private ResultOrError<ValidatedBatch> prepare(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
+    private ResultOrError<ValidatedBatch> prepare(
+            ProduceRecordsRequest request, Topic topic, PartitionRecords group, OnInvalid onInvalid) {
         ResultOrError<ValidatedBatch> prepared = writePart(request, topic, group);
         // Build the batch again without its invalid records. One error lists only a limited number of them, so repeat
         // until none is left. Skip this for a batch that must succeed or fail as a whole.
         while (prepared instanceof ResultOrError.Failure<ValidatedBatch> refused
+                && onInvalid == OnInvalid.APPEND_OTHERS
                 && !group.isOneBatch()
                 && group.rejectInvalid(refused.details())) {
             prepared = writePart(request, topic, group);
@@ -268,13 +330,15 @@ public final class RecordProduceService {
     private ResultOrError<ValidatedBatch> writePart(
             ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
         List<NewRecord> records = group.part();
-        List<RecordError> tooLarge = tooLarge(records);
+        int maxBytes = topic.config().batchRules().maxBatchSizeBytes();
+        int count = Math.max(1, BatchWriter.countFitting(records, maxBytes));
+        int checked = group.isOneBatch() ? records.size() : count;
+        List<RecordError> tooLarge = tooLarge(records.subList(0, checked));
         if (!tooLarge.isEmpty()) {
+            group.limitPart(checked);
             return ResultOrError.failure(
                     new KafkaErrorDetails(KafkaError.MESSAGE_TOO_LARGE, "some records are too large", tooLarge));
         }
-        int maxBytes = topic.config().batchRules().maxBatchSizeBytes();
-        int count = Math.max(1, BatchWriter.countFitting(records, maxBytes));
         ResultOrError<ValidatedBatch> prepared = write(request, topic, records.subList(0, count));
         // A batch can also grow in the topic's codec, or exceed segment.bytes.
         while (count > 1 && isTooLarge(prepared)) {

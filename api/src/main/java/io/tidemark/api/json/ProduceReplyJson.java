@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.tidemark.api.http.GatewayResponse;
+import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.ReportShortener;
@@ -29,27 +30,29 @@ public final class ProduceReplyJson {
     /** The room for the names of the two lists. */
     private static final int FRAME_BYTES = 100;
 
-    private static final String DIFFERS =
-            "This record was not stored: an earlier request with the same Idempotency-Key or"
-                    + " sequence number has stored other content at this offset. Send new records with a new key or number.";
-
     private final String clusterId;
     private final TopicName topic;
+    private final ProduceResults results;
     private final LongFunction<Optional<String>> retentionWarning;
 
     /** @param retentionWarning gives the warning for a stored timestamp that is too old for the topic */
-    public ProduceReplyJson(String clusterId, TopicName topic, LongFunction<Optional<String>> retentionWarning) {
+    public ProduceReplyJson(
+            String clusterId,
+            TopicName topic,
+            ProduceResults results,
+            LongFunction<Optional<String>> retentionWarning) {
         this.retentionWarning = retentionWarning;
         this.clusterId = clusterId;
         this.topic = topic;
+        this.results = results;
     }
 
     /**
      * Returns the response to a request whose records are concatenated JSON objects. The response has one line of JSON
      * for each record, with the result of that record.
      */
-    public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
-        List<Bytes> reports = reports(records.size(), i -> report(Optional.empty(), records.get(i), answers.get(i)));
+    public Bytes stream(List<NewRecordJson> records) {
+        List<Bytes> reports = reports(records.size(), i -> report(Optional.empty(), records.get(i), i));
         return Bytes.concat(
                 reports.stream().flatMap(report -> Stream.of(report, LINE_END)).toList());
     }
@@ -58,15 +61,15 @@ public final class ProduceReplyJson {
      * Returns the response to a request of the form {@code {"entries": [...]}}. The response has two lists: the stored
      * records and the failed records.
      */
-    public Bytes batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
+    public Bytes batch(ProduceRequestJson body) {
         List<Bytes> reports = reports(
-                answers.size(),
-                i -> report(Optional.of(body.ids().get(i)), body.records().get(i), answers.get(i)));
+                body.records().size(),
+                i -> report(Optional.of(body.ids().get(i)), body.records().get(i), i));
         ObjectNode json = StrictJsonMapper.object();
         ArrayNode successes = json.putArray("successes");
         ArrayNode failures = json.putArray("failures");
-        for (int i = 0; i < answers.size(); i++) {
-            (isStored(answers.get(i)) ? successes : failures)
+        for (int i = 0; i < reports.size(); i++) {
+            (results.isStored(i) ? successes : failures)
                     .addRawValue(new RawValue(reports.get(i).utf8()));
         }
         return Bytes.wrap(StrictJsonMapper.bytes(json));
@@ -94,29 +97,31 @@ public final class ProduceReplyJson {
                         .toList();
     }
 
-    private static boolean isStored(ResultOrError<RecordAppendResult> answer) {
-        return answer instanceof ResultOrError.Success;
-    }
-
     /** A request has thousands of records, so the result of a stored one builds no tree. */
-    private Bytes report(Optional<String> id, NewRecordJson record, ResultOrError<RecordAppendResult> answer) {
-        if (answer instanceof ResultOrError.Failure<RecordAppendResult> refused) {
-            ObjectNode report = StrictJsonMapper.object();
-            id.ifPresent(text -> report.put("id", text));
-            report.setAll(HttpErrorConverter.problem(refused.details()).toJson());
-            if (!record.warnings().isEmpty()) {
-                report.put("warning", String.join(" ", record.warnings()));
-            }
-            return Bytes.wrap(StrictJsonMapper.bytes(report));
+    private Bytes report(Optional<String> id, NewRecordJson record, int index) {
+        ResultOrError<RecordAppendResult> result = results.all().get(index);
+        Optional<HttpError> error = results.errorOf(index);
+        if (error.isEmpty()) {
+            return StrictJsonMapper.writeObject(json -> {
+                if (id.isPresent()) {
+                    json.writeStringField("id", id.get());
+                } else {
+                    json.writeNumberField("error_code", 200);
+                }
+                writeStored(json, record, HttpErrorConverter.valueOf(result));
+            });
         }
-        return StrictJsonMapper.writeObject(json -> {
-            if (id.isPresent()) {
-                json.writeStringField("id", id.get());
-            } else {
-                json.writeNumberField("error_code", 200);
-            }
-            writeStored(json, record, HttpErrorConverter.valueOf(answer));
-        });
+        ObjectNode report = StrictJsonMapper.object();
+        id.ifPresent(text -> report.put("id", text));
+        report.setAll(error.get().toJson());
+        if (result instanceof ResultOrError.Success<RecordAppendResult> earlier) {
+            // The sender can look up the other record that its key has stored.
+            Bytes place = StrictJsonMapper.writeObject(json -> writeStored(json, record, earlier.value()));
+            report.setAll((ObjectNode) StrictJsonMapper.read(place.utf8()));
+        } else if (!record.warnings().isEmpty()) {
+            report.put("warning", String.join(" ", record.warnings()));
+        }
+        return Bytes.wrap(StrictJsonMapper.bytes(report));
     }
 
     private void writeStored(JsonGenerator json, NewRecordJson record, RecordAppendResult produced) throws IOException {
@@ -137,8 +142,7 @@ public final class ProduceReplyJson {
         if (produced.differs()) {
             json.writeBooleanField("content_differs", true);
         }
-        List<String> warnings = new ArrayList<>(produced.differs() ? List.of(DIFFERS) : List.of());
-        warnings.addAll(record.warnings());
+        List<String> warnings = new ArrayList<>(record.warnings());
         retentionWarning.apply(produced.timestampMs()).ifPresent(warnings::add);
         if (!warnings.isEmpty()) {
             json.writeStringField("warning", String.join(" ", warnings));

@@ -146,7 +146,15 @@ public final class WriteConditionJson {
                 throw new HttpErrorException(HttpErrorConverter.problem(error));
             }
         }
-        return results.records();
+        // The write is one unit. If its key has stored other content in one place, none of its records counts as
+        // stored.
+        boolean differs = results.records().stream()
+                .anyMatch(result -> result instanceof ResultOrError.Success<RecordAppendResult> stored
+                        && stored.value().differs());
+        return results.records().stream()
+                .map(result -> result.map(stored -> new RecordAppendResult(
+                        stored.partition(), stored.offset(), stored.timestampMs(), stored.repeated(), differs)))
+                .toList();
     }
 
     private static HttpError temporary(int code, String message, Optional<KafkaErrorDetails> cause) {

@@ -90,19 +90,18 @@ abstract class IdempotencyKeyHeaderTest {
     }
 
     @Test
-    void reusedIdempotencyKeyWithOtherContentGetsAWarningForThatRecord() {
+    void reusedIdempotencyKeyWithOtherContentListsThatEntryAmongTheFailures() {
         String entries =
                 "{\"entries\":[{\"id\":\"a\"},{\"id\":\"b\",\"value\":{\"type\":\"STRING\",\"data\":\"%s\"}}]}";
         send("/records:batch", "order 9", entries.formatted("tea"));
 
-        JsonNode again = send("/records:batch", "order 9", entries.formatted("milk"))
-                .json()
-                .path("successes");
+        JsonNode again =
+                send("/records:batch", "order 9", entries.formatted("milk")).json();
 
-        assertThat(again.findValuesAsText("repeated")).containsExactly("true", "true");
-        assertThat(again.path(0).has("warning")).isFalse();
-        assertThat(again.findValuesAsText("content_differs")).containsExactly("true");
-        assertThat(again.at("/1/warning").asText()).startsWith("This record was not stored");
+        assertThat(again.path("successes").findValuesAsText("id")).containsExactly("a");
+        assertThat(again.at("/failures/0/error_code").asInt()).isEqualTo(42200);
+        assertThat(again.at("/failures/0/content_differs").asBoolean()).isTrue();
+        assertThat(again.at("/failures/0/message").asText()).startsWith("This record was not stored");
         assertThat(recordCount()).isEqualTo(2);
     }
 
@@ -124,16 +123,31 @@ abstract class IdempotencyKeyHeaderTest {
     }
 
     @Test
-    void requestWhoseKeyHasStoredOtherContentInEachPlaceHasStatus422() {
+    void requestWhoseKeyHasStoredOtherContentInOnePlaceHasStatus422() {
         String record = "{\"value\":{\"type\":\"STRING\",\"data\":\"%s\"}}";
-        send("/records", "order 9", record.formatted("tea"));
+        String first = "{}" + record.formatted("tea");
+        send("/records", "order 9", first);
 
-        HttpAnswer other = send("/records", "order 9", record.formatted("milk"));
+        HttpAnswer other = send("/records", "order 9", "{}" + record.formatted("milk"));
 
         assertThat(other.status()).isEqualTo(422);
-        assertThat(other.json().path("content_differs").asBoolean()).isTrue();
-        assertThat(send("/records", "order 9", record.formatted("tea")).status())
-                .isEqualTo(200);
+        assertThat(other.values())
+                .extracting(report -> report.path("error_code") + " " + report.path("content_differs"))
+                .containsExactly("200 ", "42200 true");
+        assertThat(send("/records", "order 9", first).status()).isEqualTo(200);
+    }
+
+    @Test
+    void requestWithAKeyThatIsTooLargeForOnePartitionStoresNothingInTheOther() {
+        api.post(ORDERS + "/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"100\"}]}");
+
+        HttpAnswer refused = send("/records", "job", "{\"partition_id\":0}" + "{\"partition_id\":1}".repeat(20));
+
+        assertThat(refused.status()).isEqualTo(413);
+        assertThat(refused.values())
+                .extracting(report -> report.path("error_name").asText())
+                .containsOnly("TOO_MANY_RECORDS");
+        assertThat(recordCount()).isZero();
     }
 
     @ParameterizedTest
@@ -160,12 +174,15 @@ abstract class IdempotencyKeyHeaderTest {
 
     @Test
     void invalidRecordDoesNotHideWhatItsKeyHasStoredInAnotherPartition() {
-        send("/records", "job", "{\"partition_id\":0}{\"partition_id\":7}");
+        send(
+                "/records:batch",
+                "job",
+                "{\"entries\":[{\"id\":\"a\",\"partition_id\":0},{\"id\":\"b\",\"partition_id\":7}]}");
 
         HttpAnswer again =
                 send("/records", "job", "{\"partition_id\":0}{\"partition_id\":1,\"timestamp\":\"2036-01-01T00:00Z\"}");
 
-        assertThat(again.status()).isEqualTo(200);
+        assertThat(again.status()).isEqualTo(422);
         assertThat(again.values())
                 .extracting(report -> report.path("error_code").asInt())
                 .containsExactly(200, 42200);

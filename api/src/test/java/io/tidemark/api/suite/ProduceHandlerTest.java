@@ -14,6 +14,8 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,20 +70,32 @@ abstract class ProduceHandlerTest {
                 .containsExactly(NOW.toEpochMilli(), 7L, NOW.toEpochMilli());
     }
 
-    @Test
-    void validRecordsAreStoredEvenIfOthersAreRejected() {
-        List<JsonNode> reports = api.post(RECORDS, """
-            {"partition_id":0}
-            {"partition_id":0,"timestamp":"2026-05-01T14:00:00Z"}
-            {"partition_id":7}
-            {"partition_id":0}\
-            """).values();
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        "partition_id":7                                       | 404 | UNKNOWN_TOPIC_OR_PARTITION
+        "partition_id":-1                                      | 404 | UNKNOWN_TOPIC_OR_PARTITION
+        "partition_id":0,"timestamp":"2026-05-01T14:00:00Z"    | 422 | INVALID_TIMESTAMP
+        "partition_id":0,"value":{"type":"STRING","data":"%s"} | 413 | MESSAGE_TOO_LARGE
+        """)
+    void oneInvalidRecordRefusesTheWholeRequest(String fields, int status, String error) {
+        api.post(TOPICS + "/orders/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"100\"}]}");
+        // Without a key, these records are several batches.
+        String valid = "{\"partition_id\":0}{\"partition_id\":1}".repeat(20);
+        String body = valid + "{" + fields.formatted("x".repeat(100)) + "}" + valid;
 
-        assertThat(reports)
-                .extracting(report -> report.path("error_code").intValue())
-                .containsExactly(200, 42200, 40403, 200);
-        assertThat(reports.get(1).path("kafka_error").textValue()).isEqualTo("INVALID_TIMESTAMP");
-        assertThat(reports.get(3).path("offset").longValue()).isEqualTo(1);
+        for (Map<String, String> headers : List.of(
+                Map.of("content-type", "application/json"),
+                Map.of("content-type", "application/json", "idempotency-key", "job"))) {
+            HttpAnswer refused = api.send("POST", RECORDS, headers, body);
+
+            List<String> errors = new ArrayList<>(Collections.nCopies(80, "OPERATION_NOT_ATTEMPTED"));
+            errors.add(40, error);
+            assertThat(refused.status()).isEqualTo(status);
+            assertThat(refused.values())
+                    .extracting(report -> report.path("kafka_error").asText())
+                    .isEqualTo(errors);
+            assertThat(api.get(RECORDS).json().path("data")).isEmpty();
+        }
     }
 
     @ParameterizedTest

@@ -317,7 +317,7 @@ abstract class SchemaRecordsTest {
 
         assertThat(reports)
                 .extracting(report -> report.path("error_code").intValue())
-                .containsExactly(42200, 200);
+                .containsExactly(42200, 40900);
         assertThat(batch.json().path("kafka_error").asText()).isEqualTo("INVALID_RECORD");
         assertThat(batch.json().at("/record_errors/0/message").asText()).contains("$.id: the data ends too early");
     }

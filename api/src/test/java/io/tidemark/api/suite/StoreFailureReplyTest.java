@@ -48,21 +48,37 @@ abstract class StoreFailureReplyTest {
     }
 
     @Test
-    void produceReturns200WithAResultPerRecordIfOnlyOnePartitionFails() {
+    void produceReturns504WithAResultPerRecordIfOnlyOnePartitionFails() {
         failPartition(1);
 
-        List<JsonNode> reports = api.post(RECORDS, BOTH).values();
+        HttpAnswer partial = api.post(RECORDS, BOTH);
 
-        assertThat(reports)
+        assertThat(partial.status()).isEqualTo(504);
+        assertThat(partial.values())
                 .extracting(report -> report.path("error_code").intValue())
                 .containsExactly(200, 50300);
     }
 
     @Test
-    void partlyFailedProduceReturns503IfItHasAnIdempotencyKey() {
+    void entriesKeepStatus207IfOnlyOnePartitionFailsUnlessTheyHaveAnIdempotencyKey() {
+        Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", "order 9");
+        String entries = "{\"entries\":[{\"id\":\"a\",\"partition_id\":0},{\"id\":\"b\",\"partition_id\":1}]}";
+        failPartition(1);
+
+        assertThat(api.post(RECORDS + ":batch", entries).status()).isEqualTo(207);
+        assertThat(api.send("POST", RECORDS + ":batch", headers, entries).status())
+                .isEqualTo(504);
+    }
+
+    @Test
+    void partlyFailedProduceWithAnIdempotencyKeyReturns504AndItsRetryStoresTheRest() {
         Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", "order 9");
         failPartition(1);
-        assertThat(api.send("POST", RECORDS, headers, BOTH).status()).isEqualTo(503);
+        HttpAnswer partial = api.send("POST", RECORDS, headers, BOTH);
+        assertThat(partial.status()).isEqualTo(504);
+        assertThat(partial.values())
+                .extracting(report -> report.path("error_code").intValue())
+                .containsExactly(200, 50400);
         faults.heal();
 
         List<JsonNode> reports = api.send("POST", RECORDS, headers, BOTH).values();
@@ -80,6 +96,7 @@ abstract class StoreFailureReplyTest {
 
         assertThat(unknown.status()).isEqualTo(504);
         assertThat(unknown.headers()).doesNotContainKey("retry-after");
+        assertThat(unknown.json().path("error_code").intValue()).isEqualTo(50400);
         assertThat(unknown.json().path("message").textValue()).contains("not known whether");
     }
 
@@ -117,10 +134,10 @@ abstract class StoreFailureReplyTest {
     }
 
     @Test
-    void valueWithUnknownOutcomeAndAKeyReturns503AndItsRetryStoresNothing() {
+    void valueWithUnknownOutcomeAndAKeyReturns504AndItsRetryStoresNothing() {
         Map<String, String> key = Map.of("idempotency-key", "order 9");
         loseReplyToTheFirstAppend();
-        assertThat(api.send("POST", VALUES, key, "tea").status()).isEqualTo(503);
+        assertThat(api.send("POST", VALUES, key, "tea").status()).isEqualTo(504);
         faults.heal();
 
         HttpAnswer again = api.send("POST", VALUES, key, "tea");

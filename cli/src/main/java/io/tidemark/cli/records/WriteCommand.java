@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -191,7 +192,13 @@ public final class WriteCommand implements Callable<Integer> {
 
     private int sendRest() {
         send();
-        Stream.concat(headers.stream().map("-H"::concat), format.key.stream().map("-k"::concat))
+        // -K: is a usual way to give a separator, but -Keep is a word.
+        Stream<String> separators = format.separator.stream().filter(text -> text.matches("(?sU)\\w.*"));
+        Stream.of(
+                        headers.stream().map("-H"::concat),
+                        format.key.stream().map("-k"::concat),
+                        separators.map("-K"::concat))
+                .flatMap(Function.identity())
                 .filter(word -> written == 0
                         && spec.commandLine().getParseResult().originalArgs().contains(word))
                 .forEach(word -> {

@@ -164,7 +164,7 @@ final class WriteCommandIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Hello=world", "-kiwi"})
+    @ValueSource(strings = {"-Hello=world", "-kiwi", "-Keep", "-Köln"})
     void valueThatIsReadAsAnOptionIsRefusedIfNothingIsWritten(String value) {
         CommandResult result = write("", "dash", value, "--url=" + SERVER.url());
 

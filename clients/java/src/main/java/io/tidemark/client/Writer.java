@@ -193,6 +193,13 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     }
 
     @Override
+    protected boolean maySkip(Failure failure) {
+        int status = failure.problem().status();
+        // With the caller's key, a repeated call with the corrected record would store the others again.
+        return settings.ownKey().isEmpty() && (status == 404 || (status == 422 && !settings.sendsKeys()));
+    }
+
+    @Override
     protected boolean mayHalve(List<Failure> failures) {
         // When a bad record is mended, a repeated call needs no halves. It would store their records again.
         return settings.ownKey().isPresent()

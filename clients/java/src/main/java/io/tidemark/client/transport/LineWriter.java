@@ -113,6 +113,12 @@ public class LineWriter {
                     .toList();
             boolean isKnown =
                     failures.stream().noneMatch(failure -> failure.problem().mayHaveApplied());
+            if (isKnown
+                    && failures.stream().anyMatch(Failure::isInnocent)
+                    && failures.stream().anyMatch(this::maySkip)
+                    && failures.stream().allMatch(failure -> failure.isInnocent() || maySkip(failure))) {
+                return skipRefused(failures);
+            }
             if (isKnown && batch.size() > 1 && mayHalve(failures)) {
                 return halve(batch, failures);
             }
@@ -128,6 +134,20 @@ public class LineWriter {
             }
             LockSupport.parkNanos(pauseNanos);
         }
+    }
+
+    /** Returns whether the other records of a request are still stored if this one is refused. */
+    protected boolean maySkip(Failure failure) {
+        return false;
+    }
+
+    /** The API stores nothing of a request with a refused record, so the others are sent again without it. */
+    private List<Failure> skipRefused(List<Failure> failures) {
+        List<Failure> refused = new ArrayList<>(
+                failures.stream().filter(failure -> !failure.isInnocent()).toList());
+        refused.addAll(storeAll(
+                failures.stream().filter(Failure::isInnocent).map(Failure::line).toList()));
+        return refused;
     }
 
     protected boolean mayHalve(List<Failure> failures) {
