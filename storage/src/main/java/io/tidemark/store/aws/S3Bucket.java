@@ -1,6 +1,7 @@
 package io.tidemark.store.aws;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import software.amazon.awssdk.awscore.AwsRequest;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -15,6 +16,8 @@ import software.amazon.awssdk.services.s3.model.S3Error;
  * @param checksums whether requests contain checksums, in addition to the checksum in each record batch
  */
 record S3Bucket(String name, S3Client s3, AwsRequestSender calls, boolean checksums) {
+    /** S3 reports a repeated delete as a success, but LocalStack and other S3-compatible stores report these errors. */
+    private static final Set<String> ALREADY_DELETED = Set.of("NoSuchVersion", "NoSuchKey");
 
     /** Sends a request to S3 that only reads data, and returns its result. */
     <R> R read(String permission, AwsRequest.Builder request, Supplier<R> send) {
@@ -36,9 +39,11 @@ record S3Bucket(String name, S3Client s3, AwsRequestSender calls, boolean checks
                 .delete(Delete.builder().objects(objects).quiet(true).build());
         List<S3Error> errors = write(
                 permission, request, () -> s3.deleteObjects(request.build()).errors());
-        if (!errors.isEmpty()) {
-            S3Error first = errors.get(0);
-            throw AwsErrorConverter.ofOneKey(first.code(), first.key() + ": " + first.message(), writing(permission));
+        for (S3Error error : errors) {
+            if (!ALREADY_DELETED.contains(error.code())) {
+                throw AwsErrorConverter.ofOneKey(
+                        error.code(), error.key() + ": " + error.message(), writing(permission));
+            }
         }
     }
 
