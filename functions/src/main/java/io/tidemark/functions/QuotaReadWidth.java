@@ -5,6 +5,7 @@ import io.tidemark.store.aws.AwsSettings;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
@@ -15,6 +16,7 @@ import software.amazon.awssdk.services.lambda.LambdaClientBuilder;
 final class QuotaReadWidth implements ReadWidth {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaReadWidth.class);
     private static final Duration VALID = Duration.ofHours(1);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int SHARE = 10;
 
@@ -37,26 +39,36 @@ final class QuotaReadWidth implements ReadWidth {
 
     @Override
     public synchronized int refreshed() {
-        if (!clock.instant().isBefore(validUntil)) {
+        if (clock.instant().isBefore(validUntil)) {
+            return known();
+        }
+        OptionalInt quota = askLambda();
+        if (quota.isPresent()) {
+            unreserved = quota.getAsInt();
             validUntil = clock.instant().plus(VALID);
-            unreserved = askLambda();
+        } else {
+            // The quota rarely changes, so the last known value is still the best guess.
+            validUntil = clock.instant().plus(RETRY_DELAY);
         }
         return known();
     }
 
-    /** Returns the unreserved concurrency, or 0 after a failure. It keeps no connection, which a snapshot would outlast. */
-    int askLambda() {
+    /**
+     * Returns the unreserved concurrency, or empty if the request fails. Closes its connection, which would be stale
+     * after a SnapStart restore.
+     */
+    OptionalInt askLambda() {
         LambdaClientBuilder builder = LambdaClient.builder()
                 .httpClientBuilder(Apache5HttpClient.builder())
                 .overrideConfiguration(client -> client.apiCallTimeout(TIMEOUT));
         aws.endpoint().ifPresent(builder::endpointOverride);
         try (LambdaClient lambda = builder.build()) {
-            return lambda.getAccountSettings().accountLimit().unreservedConcurrentExecutions();
+            return OptionalInt.of(lambda.getAccountSettings().accountLimit().unreservedConcurrentExecutions());
         } catch (RuntimeException e) {
             LOG.warn(
-                    "cannot read Lambda's quota, so large reads are as slow as in a new account, reason={}",
+                    "cannot read Lambda's quota, so large reads keep their current parallelism, reason={}",
                     e.toString());
-            return 0;
+            return OptionalInt.empty();
         }
     }
 }

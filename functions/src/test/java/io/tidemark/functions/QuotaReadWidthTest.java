@@ -75,21 +75,43 @@ final class QuotaReadWidthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"403, {}", "200, {}", "200, <html>"})
-    void failureGivesFourUntilTheNextHour(int failedStatus, String failedAnswer) {
+    @CsvSource({"429, {}", "403, {}", "200, {}", "200, <html>"})
+    void failureKeepsTheLastWidthAndIsRetriedAfterAMinute(int failedStatus, String failedAnswer) {
         QuotaReadWidth width = width(250);
         assertThat(width.refreshed()).isEqualTo(100);
         status = failedStatus;
         answer = failedAnswer;
         clock.advance(Duration.ofHours(1));
-        assertThat(width.refreshed()).isEqualTo(4);
+        assertThat(width.refreshed()).isEqualTo(100);
 
         status = 200;
         answer = unreserved(2_000);
-        clock.advance(Duration.ofMinutes(59));
-        assertThat(width.refreshed()).isEqualTo(4);
-        clock.advance(Duration.ofMinutes(1));
+        clock.advance(Duration.ofSeconds(59));
+        assertThat(width.refreshed()).isEqualTo(100);
+        clock.advance(Duration.ofSeconds(1));
         assertThat(width.refreshed()).isEqualTo(200);
+    }
+
+    @Test
+    void failureOfTheFirstRequestGivesFourForAMinute() {
+        QuotaReadWidth width = width(250);
+        status = 403;
+        assertThat(width.refreshed()).isEqualTo(4);
+
+        status = 200;
+        clock.advance(Duration.ofMinutes(1));
+        assertThat(width.refreshed()).isEqualTo(100);
+    }
+
+    @Test
+    void successIsValidForAnHour() {
+        QuotaReadWidth width = width(250);
+        assertThat(width.refreshed()).isEqualTo(100);
+
+        answer = unreserved(2_000);
+        clock.advance(Duration.ofMinutes(59));
+        assertThat(width.refreshed()).isEqualTo(100);
+        assertThat(calls).hasSize(1);
     }
 
     @Test
