@@ -50,14 +50,16 @@ resource "aws_api_gateway_rest_api" "this" {
 resource "aws_api_gateway_deployment" "this" {
   rest_api_id = aws_api_gateway_rest_api.this.id
   triggers    = { routes = sha1(aws_api_gateway_rest_api.this.body) }
-
-  lifecycle {
-    create_before_destroy = true
-  }
 }
 
 resource "aws_api_gateway_stage" "live" {
   rest_api_id   = aws_api_gateway_rest_api.this.id
   deployment_id = aws_api_gateway_deployment.this.id
   stage_name    = "live"
+
+  # A deployment cannot be deleted while a stage uses it, so the stage is replaced with it. create_before_destroy on the
+  # deployment would spread to everything that it depends on, and resources with fixed names cannot exist twice.
+  lifecycle {
+    replace_triggered_by = [aws_api_gateway_deployment.this]
+  }
 }

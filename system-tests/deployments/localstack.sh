@@ -25,6 +25,9 @@ CHECKPOINT_DISABLE=1 terraform -chdir=localstack/stack output -raw api_execution
     grep -E '^arn:aws:execute-api:us-east-1:[0-9]{12}:\w+/live$'
 localstack/smoke.sh "$TIDEMARK_TEST_ENDPOINT" local
 
-# The script must also work on a stack that exists.
+# The script must also work on a stack that exists, and replace what a failed creation has left tainted.
+for resource in aws_api_gateway_deployment.this 'module.tidemark.aws_cloudwatch_log_group.function["fetch"]'; do
+    CHECKPOINT_DISABLE=1 terraform -chdir=localstack/stack taint "$resource"
+done
 deploy_and_check
 localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT" destroy

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Lets the update of one function fail on an emulator, with a package from a file, with one from S3, and with that for tables.
-# The next apply must not succeed with the old code, and the command in its error must help.
+# The next apply must repeat the update. The module relies on the provider for that, which does it since version 6.17.
 # Start it with: system-tests/deployments/run update
 set -euo pipefail
 refuse=$(cd "$(dirname "$0")" && pwd)/refuse-update.py
@@ -25,7 +25,7 @@ cp -R modules "$copy"
 cp emulator/{emulator,provider_override}.tf emulator/*.tfvars "$copy/modules/tidemark/examples/minimal"
 cd "$copy/modules/tidemark/examples/minimal"
 apply=(terraform apply -auto-approve -input=false -no-color -target=module.tidemark.aws_lambda_alias.live
-    -target=module.tidemark.data.aws_s3_object.tables_package)
+    -target=module.tidemark.aws_lambda_function.tables)
 
 # Makes the package NAME.zip, and gives the module these inputs.
 release() {
@@ -40,14 +40,7 @@ upgrade() {
     release "$1" "$2"
     ! "$refuse" "$3" "${apply[@]}" >log 2>&1 || fail "$1: the refused update has succeeded"
     grep -q UpdateFunctionCode log || fail "$1: the apply has failed for another reason"
-    # A provider can also repeat the update by itself.
-    if ! "${apply[@]}" >log 2>&1; then
-        cure=$(tr '\n' ' ' <log | grep -o 'aws lambda update-function-code [^"]*') || fail "$1: the error has no cure"
-        # shellcheck disable=SC2086 # the words of the command
-        ${cure/NAME/$3} >/dev/null
-        "${apply[@]}" >log 2>&1 || fail "$1: the apply after the cure has failed"
-        echo "update: $1: the second apply has failed, and its command has helped"
-    fi
+    "${apply[@]}" >log 2>&1 || fail "$1: the second apply has failed"
     live=$(aws lambda get-function --function-name "$3" --qualifier "$4" --query Configuration.CodeSha256 --output text)
     [ "$live" = "$(openssl dgst -sha256 -binary "$1.zip" | base64)" ] || fail "$1: the apply has succeeded, but $3 has the old code"
 }
@@ -61,4 +54,4 @@ terraform "${init[@]}" >/dev/null
 upgrade file 'package_file = "file.zip"\n'"$tables" tidemark-fetch live
 upgrade object "$object\n$tables" tidemark-fetch live
 upgrade lake "$object\n${tables/first/lake}" tidemark-tables \$LATEST
-echo "update: no apply has succeeded with old code"
+echo "update: each failed update was repeated by the next apply"

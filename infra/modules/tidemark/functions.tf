@@ -259,25 +259,6 @@ resource "aws_lambda_function" "this" {
 
   # Lambda starts each new version to take a snapshot. Then the function already reads the table and the bucket.
   depends_on = [aws_iam_role_policy.function, aws_dynamodb_table.log, aws_s3_bucket.log]
-
-  # After a failed update, the provider keeps the new package in its state, so the next apply would not send it.
-  # The plan of an update has the old hash, but no version. So the version makes the check wait for the apply.
-  lifecycle {
-    postcondition {
-      condition     = var.package_file == null ? true : self.version == "" || self.code_sha256 == self.source_code_hash
-      error_message = "${self.function_name} has other code than the package, as after a failed update. Run \"aws lambda update-function-code --function-name ${self.function_name} --s3-bucket ${self.s3_bucket} --s3-key ${self.s3_key} --publish\", and apply again."
-    }
-  }
-}
-
-# Terraform does not know the hash of a package in s3_bucket, so the functions are compared with each other.
-resource "terraform_data" "same_code" {
-  lifecycle {
-    precondition {
-      condition     = length(toset([for f in aws_lambda_function.this : f.version == "" ? "" : f.code_sha256])) == 1
-      error_message = "The functions have different code, as after a failed update: ${jsonencode({ for f in aws_lambda_function.this : f.code_sha256 => f.function_name... })}. For each with the old code, run \"aws lambda update-function-code --function-name NAME --s3-bucket ${aws_lambda_function.this["admin"].s3_bucket} --s3-key ${aws_lambda_function.this["admin"].s3_key}${var.s3_object_version == null ? "" : " --s3-object-version ${var.s3_object_version}"} --publish\", and apply again."
-    }
-  }
 }
 
 # Callers use this alias. An upgrade or a rollback points it to another version.
@@ -287,8 +268,6 @@ resource "aws_lambda_alias" "live" {
   name             = "live"
   function_name    = aws_lambda_function.this[each.key].function_name
   function_version = aws_lambda_function.this[each.key].version
-
-  depends_on = [terraform_data.same_code]
 }
 
 resource "aws_cloudwatch_log_group" "function" {

@@ -54,25 +54,6 @@ resource "aws_lambda_function" "tables" {
   depends_on = [aws_iam_role_policy.tables, aws_dynamodb_table.log, aws_s3_bucket.log]
 }
 
-# After a failed update, the provider keeps the new package in its state, so the next apply would not send it.
-# S3 has no SHA-256 of a whole object that was uploaded in parts, as the AWS CLI does it. So this compares the sizes.
-data "aws_s3_object" "tables_package" {
-  for_each = local.tables
-
-  bucket     = each.value.s3_bucket
-  key        = each.value.s3_key
-  version_id = each.value.s3_object_version
-
-  depends_on = [aws_lambda_function.tables]
-
-  lifecycle {
-    postcondition {
-      condition     = self.content_length == aws_lambda_function.tables[each.key].source_code_size
-      error_message = "${local.tables_function} has other code than its package, as after a failed update. Run \"aws lambda update-function-code --function-name ${local.tables_function} --s3-bucket ${self.bucket} --s3-key ${self.key}${each.value.s3_object_version == null ? "" : " --s3-object-version ${each.value.s3_object_version}"}\", and apply again."
-    }
-  }
-}
-
 resource "aws_cloudwatch_log_group" "tables" {
   for_each = local.tables
 

@@ -33,11 +33,6 @@ mock_resource "aws_iam_role" {
   defaults = { arn = "arn:aws:iam::111122223333:role/tidemark" }
 }
 
-# The hash of tests/function.zip.
-mock_resource "aws_lambda_function" {
-  defaults = { code_sha256 = "hznHbmgfkAkjuQDJ3w73XPQh05yrtUZQxLmtGbanbYU=" }
-}
-
 mock_resource "aws_lambda_alias" {
   defaults = {
     arn        = "arn:aws:lambda:eu-central-1:111122223333:function:tidemark:live"
