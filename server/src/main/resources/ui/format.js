@@ -19,9 +19,23 @@ export const day = (ms) => DAY.format(ms);
 export const dayAndMinute = (ms) => DAY_AND_MINUTE.format(ms);
 export const moment = (ms) => MOMENT.format(ms);
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
-/** @type {(partition: {dropped_offsets?: {from_offset: number, to_offset: number}[]}, from: number, to: number) => number} */
-export const offsetsBetween = ({ dropped_offsets: gaps = [] }, from, to) =>
-  gaps.reduce((left, gap) => left - Math.max(0, Math.min(to, gap.to_offset) - Math.max(from, gap.from_offset)), Math.max(0, to - from));
+
+/** @typedef {{from_offset: number, to_offset: number}} OffsetRange */
+
+/**
+ * Returns the ranges between two offsets that lie in no gap of a restore.
+ *
+ * @type {(partition: {dropped_offsets?: OffsetRange[]}, from: number, to: number) => OffsetRange[]}
+ */
+export function keptRanges({ dropped_offsets: gaps = [] }, from, to) {
+  const starts = [from, ...gaps.map((gap) => Math.max(from, gap.to_offset))];
+  const ends = [...gaps.map((gap) => Math.min(to, gap.from_offset)), to];
+  return starts.map((start, i) => ({ from_offset: start, to_offset: ends[i] })).filter((range) => range.from_offset < range.to_offset);
+}
+
+/** @type {(partition: {dropped_offsets?: OffsetRange[]}, from: number, to: number) => number} */
+export const offsetsBetween = (partition, from, to) =>
+  keptRanges(partition, from, to).reduce((total, range) => total + range.to_offset - range.from_offset, 0);
 /** Returns how many offsets a partition has, without the gaps of restores. */
 export const offsetsIn = (partition) => offsetsBetween(partition, partition.log_start_offset, partition.high_watermark);
 export const sum = (entries, field) => entries.reduce((total, entry) => total + entry[field], 0);

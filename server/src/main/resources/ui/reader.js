@@ -4,7 +4,7 @@
  */
 
 import { curlGet, get, patiently, post, topicPath, withQuery } from './api.js';
-import { iso } from './format.js';
+import { iso, keptRanges } from './format.js';
 import { Remainder } from './remainder.js';
 
 /** The table also shows the records of open transactions, and marks those of aborted ones. */
@@ -13,6 +13,9 @@ export const AS_SHOWN = { isolation_level: 'read_uncommitted', key_format: 'stri
 /** A source goes along the offsets. That is the order of the times only if the records were written in it. */
 const FORWARD = { sign: 1, sorted: 'oldest first', inOne: 'as written', inSeveral: 'as written in each partition' };
 const BACKWARD = { sign: -1, sorted: 'newest first', inOne: 'last written first', inSeveral: 'last written in each partition first' };
+
+/** The API takes no higher `limit`. The gap of a restore can have more offsets. */
+const MAX_LIMIT = 2 ** 31 - 1;
 
 const readRange = (topic, query, signal) => post(`${topicPath(topic)}/records:read`, { ...AS_SHOWN, ...query }, signal);
 
@@ -115,7 +118,7 @@ const partitionPath = (topic, partition, query) =>
 
 async function* pagesBetween(topic, partition, start, end, query, signal) {
   for (let offset = start; offset < end;) {
-    const page = await get(partitionPath(topic, partition, { offset, limit: end - offset, ...query }), signal);
+    const page = await get(partitionPath(topic, partition, { offset, limit: Math.min(end - offset, MAX_LIMIT), ...query }), signal);
     if (page.next_offset <= offset) {
       return;
     }
@@ -125,10 +128,13 @@ async function* pagesBetween(topic, partition, start, end, query, signal) {
 }
 
 /** Yields the pages of a partition. As in a range, it goes on behind deleted offsets, and a page names them in `lost`. */
-async function* pagesFrom(topic, { partition_id: id, log_start_offset: knownFirst }, start, end, query, signal) {
-  for (let [offset, first] = [start, knownFirst]; offset < end;) {
+async function* pagesFrom(topic, partition, start, end, query, signal) {
+  const id = partition.partition_id;
+  for (let [offset, first] = [start, partition.log_start_offset]; offset < end;) {
     if (offset < first) {
-      yield { data: [], lost: [{ partition_id: id, from_offset: offset, to_offset: Math.min(first, end) }] };
+      for (const range of keptRanges(partition, offset, Math.min(first, end))) {
+        yield { data: [], lost: [{ partition_id: id, ...range }] };
+      }
       offset = first;
     }
     try {

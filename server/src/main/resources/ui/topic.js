@@ -3,6 +3,7 @@ import { consumersPanel } from './consumers.js';
 import { reportProblem } from './dialog.js';
 import { h, redraw, title } from './dom.js';
 import { Export } from './export.js';
+import { offsetsIn } from './format.js';
 import { partitionsPanel } from './partitions.js';
 import { RecordTable } from './records.js';
 import { lacking } from './rights.js';
@@ -49,7 +50,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
   const table = new RecordTable(topic, go, search, exports, stats);
   const timeline = new Timeline(topic, go, (example) => search.showExample('timeline', example));
   // All above the tabs has its final height at once. Otherwise they would move under the pointer.
-  timeline.element.hidden = scene.partitions.every((partition) => partition.high_watermark === partition.log_start_offset);
+  timeline.element.hidden = scene.partitions.every((partition) => offsetsIn(partition) === 0);
   search.hint.before(timeline.legend);
   const subtitle = h('span', { class: 'late' });
   const partitions = partitionsPanel(topic, allowed.includes('ALTER'), go);

@@ -231,7 +231,10 @@ final class QueueRoutes {
                 "function",
                 HttpErrorConverter.valueOf(functions.find(queue.name()))
                         .map(function -> QueueFunctionJson.write(
-                                function, sight(request), service.clock().millis()))
+                                function,
+                                functions.redriveLag(function),
+                                sight(request),
+                                service.clock().millis()))
                         .orElse(null));
         return json;
     }

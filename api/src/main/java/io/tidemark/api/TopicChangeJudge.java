@@ -35,8 +35,7 @@ record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
 
     void checkPartitions(int count) {
         if (topic.config().isCompacted()
-                && anyPartition(status ->
-                        status.offsets().logStartOffset() < status.offsets().highWatermark())) {
+                && anyPartition(status -> !status.offsets().isEmpty())) {
             throw refusal(
                     "The topic " + topic.name() + " is compacted and has records. With more partitions, a key would"
                             + " keep an outdated value in its old partition for ever. Copy the records into a new"

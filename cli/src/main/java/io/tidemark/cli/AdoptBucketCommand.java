@@ -19,6 +19,8 @@ import io.tidemark.store.aws.AwsStores;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -42,6 +44,9 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class AdoptBucketCommand implements Callable<Integer> {
+    /** The name that {@code tidemark restore} gives a table, or that the manual suggests. */
+    private static final Pattern RESTORED_NAME = Pattern.compile("(.{3,})-restored(-\\d{8}T\\d{6}Z)?");
+
     @Spec
     CommandSpec spec;
 
@@ -53,7 +58,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "also if the table refers to no object of the bucket, so that all are deleted")
+            description = "also if the old table is unknown, or this one refers to none of the objects")
     boolean force;
 
     @Override
@@ -72,13 +77,18 @@ final class AdoptBucketCommand implements Callable<Integer> {
         try (ItemAndObjectStores stores = ItemAndObjectStores.openForMigration(location, environment)) {
             LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
             stores.checkLayout(environment);
-            Optional<String> owner = log.ownership().otherOwnerName();
+            boolean isOwnerUnknown = log.ownership().mayHaveUnknownOwner();
+            Optional<String> owner =
+                    isOwnerUnknown ? sourceOf(text.table()) : log.ownership().otherOwnerName();
             try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
                 Optional<ItemStore> named = Optional.ofNullable(old).map(AwsStores::items);
                 Optional<String> itsBucket = named.flatMap(table -> otherBucket(table, stores));
-                Optional<ItemStore> replaced = named.filter(any -> itsBucket.isEmpty());
+                Optional<ItemStore> replaced = itsBucket.isEmpty() ? named.filter(log::replaces) : Optional.empty();
                 if (!log.ownership().isOwner()) {
                     requireObjects(log, stores, text, replaced);
+                    if (isOwnerUnknown && replaced.isEmpty() && itsBucket.isEmpty() && !force) {
+                        throw unknownOwner();
+                    }
                     confirm(log, stores, text.table(), replaced);
                 }
                 if (adopt(log, replaced)) {
@@ -86,6 +96,8 @@ final class AdoptBucketCommand implements Callable<Integer> {
                 } else if (itsBucket.isPresent()) {
                     out.println("The table " + owner.orElseThrow() + " uses the bucket " + itsBucket.orElseThrow()
                             + ", so it stays in service.");
+                } else if (isOwnerUnknown) {
+                    out.println("No table was retired, because the bucket did not name one.");
                 }
             }
             out.println("The bucket now belongs to the table " + text.table() + ".");
@@ -93,6 +105,18 @@ final class AdoptBucketCommand implements Callable<Integer> {
         } catch (StartupException | RuntimeException e) {
             return fail(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
         }
+    }
+
+    private static Optional<String> sourceOf(String restoredTable) {
+        Matcher name = RESTORED_NAME.matcher(restoredTable);
+        return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
+    }
+
+    private static CommandFailure unknownOwner() {
+        return new CommandFailure(
+                "the bucket does not name the table that uses it, so that table cannot be retired, and"
+                        + " would keep acknowledging writes. If maintenance has never run there, run it once: it marks the"
+                        + " bucket. Otherwise stop all servers and functions that use the old table, and add --force.");
     }
 
     /** Any other failure must stop the command, because the table may still take writes. */

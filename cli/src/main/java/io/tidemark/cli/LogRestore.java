@@ -150,6 +150,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         text.command(
                 text.tidemark("local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "0"));
         text.say("", "2. Switch to the restored table. From then on, " + owner + " refuses all requests.");
+        text.say("", "   So the API is down until the apply of step 3 has finished.");
         text.command(text.tidemark("adopt-bucket", table));
         text.say("", "3. In the module's block, set table_name = \"" + table + "\". Then run this in the folder of");
         text.say(

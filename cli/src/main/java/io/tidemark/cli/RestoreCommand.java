@@ -185,7 +185,8 @@ final class RestoreCommand implements Callable<Integer> {
                 outcome.dropped()
                         .map(count -> "Dropped " + RepairText.count(count, "record")
                                 + " that the earlier data still had and the backup lacks, counted by offsets." + topics)
-                        .orElse("The earlier data is missing or damaged, so the dropped records cannot be counted."),
+                        .orElse(
+                                "The earlier data is missing, damaged or older than the backup, so the dropped records cannot be counted."),
                 "Users, passwords and ACLs are those of the " + (outcome.hasOldUsers() ? "earlier data." : "backup."),
                 outcome.jumpedPartitions() == 0
                         ? "No offsets have jumped: each partition goes on at or just above its old end."

@@ -52,6 +52,16 @@ class AdoptBucketCommandIT {
         assertThat(maintain(live)).contains("belongs to the table " + other.table());
     }
 
+    @Test
+    void unmarkedBucketWithAnUnknownOldTableIsAdoptedOnlyByForce() {
+        CommandResult refused = adopt("--yes");
+
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err()).contains("stop all servers and functions", "--force");
+        assertThat(adopt("--force").out())
+                .contains("No table was retired", "now belongs to the table " + other.table());
+    }
+
     private CommandResult adopt(String option) {
         return CommandResult.of(
                 "adopt-bucket",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Tidemark;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.common.Bytes;
+import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.StoreLayout;
@@ -586,6 +587,17 @@ class RestoreCommandIT {
 
         env.runDue(StoreInterceptor.NONE);
         assertThat(run("adopt-bucket", restored).out()).contains(live.table() + " is retired");
+    }
+
+    @Test
+    void oldTableIsRetiredAlthoughMaintenanceHasNeverMarkedTheBucket() {
+        writeToBothPartitions();
+        stores.items().delete(TableIdItem.KEY, List.of());
+        stores.objects().delete(List.of(BucketMark.key(1)));
+        String restored = copyTable("restored", TIME);
+
+        assertThat(run("adopt-bucket", restored, "--yes").out()).contains(live.table() + " is retired");
+        assertThat(run("audit", live.table()).err()).contains("is retired");
     }
 
     private String copyBucket() {

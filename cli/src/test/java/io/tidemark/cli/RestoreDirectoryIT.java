@@ -137,6 +137,87 @@ class RestoreDirectoryIT {
     }
 
     @Test
+    void readersAtTheEndOfTheBackupGetEachNewRecordAfterATrimOverTheGap() throws Exception {
+        assertThat(restore(data(), backup()).err()).isEmpty();
+
+        try (LocalServer server = start(data());
+                KafkaConsumer<String, String> consumer = consumer(server)) {
+            consumer.commitSync(Map.of(ORDERS, new OffsetAndMetadata(2)));
+            write(server, "f", "g");
+            run(server, "topics", "trim", "orders", "--offset=6", "--yes");
+
+            consumer.assign(List.of(ORDERS));
+            List<String> values = new ArrayList<>();
+            ConditionWaiter.holds("the consumer has all records", () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                return consumer.position(ORDERS) == 8;
+            });
+            assertThat(values).containsExactly("f", "g");
+            assertThat(run(server, "read", "orders", "--offset=2", "--format=value"))
+                    .isEqualTo("f\ng\n");
+        }
+    }
+
+    @Test
+    void seekByCountsRecordsOnBothSidesOfTheGap() throws Exception {
+        assertThat(restore(data(), backup()).err()).isEmpty();
+
+        try (LocalServer server = start(data())) {
+            write(server, "f", "g");
+            // The records have the offsets 0, 1, 6 and 7, and the group begins at 1.
+            long[][] shiftsAndOffsets = {{2, 7}, {1, 8}, {-3, 1}, {Long.MAX_VALUE, 8}, {Long.MIN_VALUE, 0}};
+            for (long[] step : shiftsAndOffsets) {
+                assertThat(run(server, "groups", "seek", "billing", "orders", "--by=" + step[0], "--yes"))
+                        .contains("\"offset\":" + step[1] + ",");
+            }
+        }
+    }
+
+    @Test
+    void offsetsJumpIfTheDirectoryIsOlderThanTheBackup() throws Exception {
+        // The directory "backup" takes the part of an old snapshot. A follower has read further than both.
+        Path newer = root.resolve("newer");
+        CommandResult.of("copy", "--data=" + data(), "--to-data=" + newer);
+        String[] readOn = {"orders", "--format=value", "--cursor-file=" + root.resolve("cursor")};
+        try (LocalServer server = start(data())) {
+            write(server, "f", "g");
+            assertThat(run(server, "read", readOn)).hasLineCount(7);
+        }
+
+        CommandResult restored = CommandResult.of("restore", "--data=" + backup(), "--from=" + newer, "--yes");
+
+        assertThat(restored.out()).contains("Offsets have jumped in 2 partitions", "cannot be counted");
+        try (LocalServer server = start(backup())) {
+            write(server, "h", "i", "j");
+            assertThat(run(server, "read", readOn)).isEqualTo("h\ni\nj\n");
+        }
+    }
+
+    @Test
+    void offsetsJumpIfOnlyANewTopicShowsThatTheDirectoryIsOlder() throws Exception {
+        Path newer = root.resolve("newer");
+        CommandResult.of("copy", "--data=" + data(), "--to-data=" + newer);
+        try (LocalServer server = start(newer)) {
+            run(server, "topics", "create", "later");
+        }
+
+        assertThat(CommandResult.of("restore", "--data=" + data(), "--from=" + newer, "--yes")
+                        .out())
+                .contains("Offsets have jumped in 3 partitions");
+    }
+
+    @Test
+    void rollbackBringsADroppedTopicBackAndOnlyThatTopicJumps() throws Exception {
+        try (LocalServer server = start(data())) {
+            run(server, "topics", "create", "later");
+        }
+        String out = restore(data(), backup()).out();
+        Path replaced = Path.of(out.substring(out.lastIndexOf(' ')).strip());
+
+        assertThat(restore(data(), replaced).out()).contains("Offsets have jumped in 1 partition ");
+    }
+
+    @Test
     void loadOfAFileThatHasGrownSinceTheBackupWritesTheDroppedLinesAgain() throws Exception {
         Path file = root.resolve("lines.jsonl");
         Path saved = root.resolve("saved");

@@ -62,7 +62,7 @@ public final class LastMaintenanceRun {
         return KEY;
     }
 
-    static Item encode(Instant start) {
+    public static Item encode(Instant start) {
         return new ItemBuilder()
                 .set(BEGUN, ItemValue.of(start.toEpochMilli()))
                 .set(OBEYS_PAUSE, ItemValue.of(1))

@@ -191,8 +191,10 @@ public final class PartitionFetcher {
             long until) {
         long low = snapshot.logStartOffset();
         long high = snapshot.highWatermark();
-        if (request.offset() >= low && request.offset() <= high) {
-            return new FetchBatchCollector(request, snapshot, buffers, smallObjects, until).read();
+        // The log start can have moved over the gap of a restore. A reader in that gap has missed nothing.
+        if (request.offset() <= high && !snapshot.head().offsets().dropped().hasMissedRecords(request.offset(), low)) {
+            FetchRequest inLog = request.withOffset(Math.max(request.offset(), low));
+            return new FetchBatchCollector(inLog, snapshot, buffers, smallObjects, until).read();
         }
         KafkaErrorDetails refusal = new KafkaErrorDetails(
                 KafkaError.OFFSET_OUT_OF_RANGE,

@@ -29,6 +29,11 @@ public record PartitionOffsets(long logStartOffset, long lastStableOffset, long 
                 || logStartOffset > other.logStartOffset;
     }
 
+    /** Returns whether the log has no offsets, apart from the gaps of restores. */
+    public boolean isEmpty() {
+        return dropped.keptBetween(logStartOffset, highWatermark) == 0;
+    }
+
     /** Returns the last stable offset for READ_COMMITTED, and the high watermark otherwise. */
     public long end(IsolationLevel isolation) {
         return isolation == IsolationLevel.READ_COMMITTED ? lastStableOffset : highWatermark;

@@ -138,10 +138,12 @@ public final class ConflictSearch implements ConditionCheck {
 
         /** Returns whether the search has reached the end without a record that counts. */
         boolean search(PartitionSnapshot snapshot) {
-            if (checkedUpTo < snapshot.logStartOffset()) {
-                refuse(Reason.DELETED, snapshot.logStartOffset());
+            long logStart = snapshot.logStartOffset();
+            if (snapshot.head().offsets().dropped().hasMissedRecords(checkedUpTo, logStart)) {
+                refuse(Reason.DELETED, logStart);
                 return false;
             }
+            checkedUpTo = Math.max(checkedUpTo, Math.min(logStart, end));
             while (checkedUpTo < end) {
                 if (!searchAll(search.open(snapshot, Offsets.forward(checkedUpTo, end), end - checkedUpTo))) {
                     if (unmet.isEmpty() && (budget.isUsedUp() || budget.isOutOfCpuTime())) {

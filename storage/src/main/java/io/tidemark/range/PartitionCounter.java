@@ -108,7 +108,7 @@ final class PartitionCounter {
                 this::add);
         endStep();
         finishStarted(0);
-        rest.addPossible(0, Long.MAX_VALUE, offsets.end() - reached);
+        rest.addPossible(0, Long.MAX_VALUE, snapshot.head().offsets().dropped().keptBetween(reached, offsets.end()));
         return new Result(
                 new PartitionCursor(cursor.partition(), duty == Duty.ESTIMATE ? next : reached, offsets.end(), 0),
                 counted,

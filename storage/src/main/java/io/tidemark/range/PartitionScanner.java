@@ -347,8 +347,8 @@ final class PartitionScanner {
         unread = unread.within(0, LogStretch.endOf(snapshot, query.selection().isolation()));
         Offsets deleted = unread.within(0, snapshot.logStartOffset());
         if (deleted.contains(unread.next())) {
-            if (snapshot.head().offsets().dropped().keptBetween(deleted.from(), deleted.end()) > 0) {
-                lost.add(new RangePage.LostOffsets(partition, deleted.from(), deleted.end()));
+            for (var range : snapshot.head().offsets().dropped().keptRanges(deleted.from(), deleted.end())) {
+                lost.add(new RangePage.LostOffsets(partition, range.from(), range.to()));
             }
             unread = unread.after(deleted.from(), deleted.end() - 1);
         }

@@ -81,6 +81,16 @@ public final class BucketOwnership {
         return otherMark().map(BucketMark::tableName).filter(other -> !other.isEmpty() && !other.equals(name()));
     }
 
+    /**
+     * Returns whether another table may use the bucket although no mark names it: the mark is damaged, or neither the
+     * bucket nor this table has seen a run of maintenance. Only reads.
+     */
+    public boolean mayHaveUnknownOwner() {
+        return readMark()
+                .map(mark -> mark.tableName().isEmpty())
+                .orElseGet(() -> TableIdItem.read(items).isEmpty());
+    }
+
     /** Returns whether the bucket's mark names this table. Only reads. */
     public boolean isOwner() {
         return readMark().filter(this::namesThisTable).isPresent();

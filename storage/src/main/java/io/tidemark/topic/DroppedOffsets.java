@@ -39,12 +39,46 @@ public record DroppedOffsets(List<Range> ranges) {
         return kept;
     }
 
+    /** Returns the ranges from {@code from} to before {@code to} that are not dropped. */
+    public List<Range> keptRanges(long from, long to) {
+        List<Range> kept = new ArrayList<>();
+        long next = from;
+        for (Range gap : ranges) {
+            if (next < Math.min(gap.from(), to)) {
+                kept.add(new Range(next, Math.min(gap.from(), to)));
+            }
+            next = Math.max(next, gap.to());
+        }
+        if (next < to) {
+            kept.add(new Range(next, to));
+        }
+        return kept;
+    }
+
+    /** Returns the lowest offset that has {@code count} kept offsets between {@code start} and itself. */
+    public long after(long start, long count) {
+        long offset = start + count;
+        for (Range range : ranges) {
+            if (offset > Math.max(start, range.from())) {
+                offset += Math.max(0, range.to() - Math.max(start, range.from()));
+            }
+        }
+        return offset;
+    }
+
+    /** Returns whether a reader at this offset has missed a record, because the log now starts at {@code logStart}. */
+    public boolean hasMissedRecords(long offset, long logStart) {
+        return firstKept(offset) < logStart;
+    }
+
     /** Returns the highest offset from which {@code count} kept offsets lie below {@code end}. It can be negative. */
     public long before(long end, long count) {
         long offset = end - count;
         for (int i = ranges.size() - 1; i >= 0; i--) {
             Range range = ranges.get(i);
-            offset -= offset < range.to() ? Math.max(0, Math.min(end, range.to()) - range.from()) : 0;
+            if (offset < range.to()) {
+                offset -= Math.max(0, Math.min(end, range.to()) - range.from());
+            }
         }
         return offset;
     }

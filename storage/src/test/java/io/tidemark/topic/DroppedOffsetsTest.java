@@ -23,6 +23,16 @@ final class DroppedOffsetsTest {
                         .filter(DroppedOffsetsTest::isKept)
                         .count();
                 assertThat(DROPPED.keptBetween(from, to)).isEqualTo(kept);
+                assertThat(DROPPED.hasMissedRecords(from, to)).isEqualTo(kept > 0);
+                assertThat(DROPPED.keptRanges(from, to).stream()
+                                .flatMapToLong(range -> LongStream.range(range.from(), range.to()))
+                                .toArray())
+                        .containsExactly(LongStream.range(from, to)
+                                .filter(DroppedOffsetsTest::isKept)
+                                .toArray());
+                if (from == to || (from < to && isKept(to - 1))) {
+                    assertThat(DROPPED.after(from, kept)).isEqualTo(to);
+                }
                 if (from < to && isKept(from)) {
                     assertThat(DROPPED.before(to, kept))
                             .as("%d before %d", kept, to)

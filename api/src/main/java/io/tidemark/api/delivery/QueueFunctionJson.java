@@ -49,7 +49,7 @@ public final class QueueFunctionJson {
         return UrlSecrets.hostOf(settings.function());
     }
 
-    public static ObjectNode write(QueueFunction function, Sight sight, long nowMs) {
+    public static ObjectNode write(QueueFunction function, long redriveLag, Sight sight, long nowMs) {
         Settings settings = function.settings();
         Optional<Failure> failure = function.lastFailure();
         Optional<String> lostCalls = function.runs()
@@ -72,7 +72,7 @@ public final class QueueFunctionJson {
                         "last_error_time",
                         failure.map(last -> Instant.ofEpochMilli(last.atMs()).toString())
                                 .orElse(null))
-                .put("redrive_lag", function.redriveLag());
+                .put("redrive_lag", redriveLag);
     }
 
     private static String shown(String text, Sight sight) {

@@ -17,7 +17,7 @@ final class QueueFunctionJsonTest {
 
     @Test
     void functionWaitsWhileLostCallsTakeAllPlaces() {
-        JsonNode json = QueueFunctionJson.write(TWO_LOST, Sight.ALL, 29_999);
+        JsonNode json = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 29_999);
 
         assertThat(json.get("state").asText()).isEqualTo("WAITING");
         assertThat(json.get("last_error").asText()).contains("dropped", "until 1970-01-01T00:00:30Z", ":resume");
@@ -25,7 +25,7 @@ final class QueueFunctionJsonTest {
 
     @Test
     void functionRunsOnceAPlaceIsFree() {
-        JsonNode json = QueueFunctionJson.write(TWO_LOST, Sight.ALL, 30_000);
+        JsonNode json = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 30_000);
 
         assertThat(json.get("state").asText()).isEqualTo("RUNNING");
         assertThat(json.get("last_error").asText()).isEqualTo("dropped");
@@ -33,7 +33,7 @@ final class QueueFunctionJsonTest {
 
     @Test
     void waitHasItsReasonAlsoAfterAPutHasClearedTheError() {
-        assertThat(QueueFunctionJson.write(TWO_LOST.cleared(), Sight.ALL, 0)
+        assertThat(QueueFunctionJson.write(TWO_LOST.cleared(), 0, Sight.ALL, 0)
                         .get("last_error")
                         .asText())
                 .contains(":resume");

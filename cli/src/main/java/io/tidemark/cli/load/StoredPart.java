@@ -27,9 +27,10 @@ final class StoredPart {
         this.api = api;
         this.path = partitionPath;
         this.producer = producer;
-        this.hasGap = partition.path("log_start_offset").asLong() > offset;
         this.end = partition.path("high_watermark").asLong();
         this.dropped = TypedOffset.droppedIn(partition);
+        this.hasGap = dropped.hasMissedRecords(
+                offset, partition.path("log_start_offset").asLong());
         this.offset = offset;
     }
 

@@ -118,6 +118,6 @@ final class GroupSeekCommand implements Runnable {
         if (offset.isPresent()) {
             return range.require(offset.get().between(range.start(), range.end(), range.dropped()));
         }
-        return range.nearest(range.nearest(committed) + Math.min(range.size(), by.orElseThrow()));
+        return range.shifted(committed, by.orElseThrow());
     }
 }

@@ -62,6 +62,13 @@ record PartitionRange(String topic, int partition, long start, long end, Dropped
         return Math.max(start, Math.min(end, offset));
     }
 
+    /** Returns the offset that is so many records later, or earlier for a negative count. It stays in the range. */
+    long shifted(long offset, long count) {
+        long from = nearest(offset);
+        long records = Math.clamp(count, -size(), size());
+        return nearest(records < 0 ? dropped.before(from, -records) : dropped.after(from, records));
+    }
+
     /** Returns the offset if it is in the range, or is its end. */
     long require(long offset) {
         if (offset != nearest(offset)) {

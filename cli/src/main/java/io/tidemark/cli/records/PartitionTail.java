@@ -77,7 +77,7 @@ final class PartitionTail {
     /** Lets {@link #next} go on at this offset. */
     void seek(TypedOffset typed) {
         long offset = typed.between(start, end, dropped);
-        if (offset < start || offset > highWatermark) {
+        if (dropped.hasMissedRecords(offset, start) || offset > highWatermark) {
             throw new CommandFailure("Partition " + partition + " of " + source.topic + " begins at offset " + start
                     + " and ends at " + highWatermark + ", so it has no offset " + offset + ".");
         }

@@ -4,6 +4,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerIdBlock;
 import io.tidemark.layout.RowRemoval;
@@ -17,7 +18,6 @@ import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.layout.UserItem;
 import io.tidemark.maintenance.GapWriter;
 import io.tidemark.ops.audit.AuditRule;
 import io.tidemark.ops.audit.AuditScope;
@@ -45,7 +45,6 @@ import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.DroppedOffsets.Range;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicId;
 import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
@@ -58,20 +57,24 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Puts a restored log in the place of the old one.
  *
- * <p><b>What must hold.</b> The old table acknowledges nothing. No offset, schema id or producer id gets a second meaning, so each
- * saved position goes on. No transaction commits whose records may be dropped. No removed user or ACL comes back.
+ * <p><b>What must hold.</b> The old table acknowledges nothing. No offset, schema id or producer id gets a second
+ * meaning, so each reader resumes at its saved position. No transaction commits whose records may be dropped. No
+ * removed user or ACL comes back.
  *
- * <p><b>The steps.</b> Both tables are {@linkplain RetiredTable retired}, so nobody else writes. The restored one takes the ids and
- * users of the old one, gets its gaps with requests to remove their Iceberg rows, ends its transactions, takes the bucket, and is revived. A second run goes on after any stop.
+ * <p><b>The steps.</b> Both tables are {@linkplain RetiredTable retired}, so nobody else writes. The restored table
+ * then {@linkplain #follow follows} the old one, takes the bucket, and is revived. After any crash, a second run
+ * completes the first.
  *
- * <p>Where the old log is gone, a number continues at the time since 2026, which none grows fast enough to pass. A fixed distance
- * would give two restores of one backup the same numbers.
+ * <p>If the old log is gone, the next offset is the number of microseconds since 2026. No partition takes a million
+ * records a second forever, so that offset is unused. Schema ids and producer ids jump in the same way. A jump by a
+ * fixed distance would give two restores of one backup the same numbers.
  */
 public final class LogSwitch {
     static final int ITEMS_PER_QUERY = 1_000;
@@ -83,7 +86,7 @@ public final class LogSwitch {
     private final GapWriter gaps;
     private final RuntimeEnvironment environment;
 
-    /** @param dropped counts offsets, so also those of markers and compacted records; empty if the old log is gone */
+    /** @param dropped counts offsets, so also those of markers and compacted records; empty if that is unknown */
     public record Outcome(
             Optional<Long> dropped,
             List<String> droppedTopics,
@@ -115,16 +118,29 @@ public final class LogSwitch {
     }
 
     /**
+     * Returns whether a table is the one that this log replaces: the owner of the bucket. If maintenance has never
+     * marked the bucket, that is a table with the same log. Only reads.
+     */
+    public boolean replaces(ItemStore table) {
+        RetiredTable other = evenIfRetired(table);
+        return ownership().readAllMarks().isEmpty()
+                ? ReplacedLog.isSameLog(items, other)
+                : new BucketOwnership(objects, other).isOwner();
+    }
+
+    private RetiredTable evenIfRetired(ItemStore table) {
+        return new RetiredTable(new RetryingItemStore(table, environment), environment);
+    }
+
+    /**
      * Hands the bucket to this table. A table that has it already is only revived.
      *
-     * @param named the table with the name in the bucket's mark, unless it is deleted
-     * @return whether that table was the owner, and is retired now
+     * @param named the old table, unless it is deleted. It is ignored unless this log {@link #replaces} it.
+     * @return whether that table is retired now
      */
     public boolean adopt(Optional<ItemStore> named) {
         BucketOwnership ownership = ownership();
-        Optional<RetiredTable> old = named.map(
-                        other -> new RetiredTable(new RetryingItemStore(other, environment), environment))
-                .filter(other -> new BucketOwnership(objects, other).isOwner());
+        Optional<RetiredTable> old = named.filter(this::replaces).map(this::evenIfRetired);
         if (!ownership.isOwner()) {
             String name = items.tableName().orElseThrow();
             // Most of the work, and each damaged batch, comes while the old table still serves.
@@ -143,80 +159,45 @@ public final class LogSwitch {
     }
 
     /**
-     * Makes this log the continuation of the one that it replaces, which is empty if it is gone. Nobody else may write to either.
-     * A directory can have held any log, and another log counts as gone.
+     * Makes this log the continuation of the one that it replaces. Nobody else may write to either.
+     *
+     * @param replaced empty if that log is gone
      */
     public Outcome follow(Optional<ItemStore> replaced) {
-        Optional<ItemStore> old = replaced.filter(log -> items.tableName().isPresent() || isSameLog(log));
-        int partitions = 0;
-        int known = 0;
-        for (Topic topic : publicTopics(items)) {
-            partitions += topic.partitionCount();
-            known += leaveGaps(topic, old);
+        ReplacedLog old = ReplacedLog.of(items, replaced);
+        List<Topic> topics = publicTopics(items);
+        int jumped = 0;
+        for (Topic topic : topics) {
+            jumped += leaveGaps(topic, old);
         }
-        // The markers must lie above the gaps.
+        // The abort markers must lie above the gaps.
         endTransactions();
-        old.ifPresent(this::takeSchemas);
-        if (known == 0) {
+        old.current().ifPresent(this::takeSchemas);
+        if (jumped == topics.stream().mapToInt(Topic::partitionCount).sum()) {
             skipSchemaIds();
         }
-        long nextProducer = Stream.concat(Stream.of(items), old.stream())
-                .flatMap(log -> log.get(ProducerIdBlock.key()).stream())
-                .map(item -> ProducerIdBlock.decode(item).end())
-                .reduce(since2026(ChronoUnit.MICROS), Math::max);
-        replace(ProducerIdBlock.key(), new ProducerIdBlock(nextProducer).encode());
-        old.filter(LogSwitch::hasUsers).ifPresent(this::takeUsers);
-        List<TopicId> kept = publicTopics(items).stream().map(Topic::id).toList();
+        skipProducerIds(old);
+        old.current().filter(LogSwitch::hasUsers).ifPresent(this::takeUsers);
+        markAsInService();
         return new Outcome(
-                replaced.map(this::countDropped),
-                replaced.map(LogSwitch::publicTopics).orElse(List.of()).stream()
-                        .filter(topic -> !kept.contains(topic.id()))
-                        .map(topic -> topic.name().value())
-                        .toList(),
-                partitions - known,
-                old.filter(log -> hasUsers(log) == hasUsers(items)).isPresent(),
-                replaced.isPresent() && old.isEmpty());
+                old.countDropped(items),
+                old.droppedTopics(items),
+                jumped,
+                old.current().filter(log -> hasUsers(log) == hasUsers(items)).isPresent(),
+                old.kind() == ReplacedLog.Kind.UNRELATED);
     }
 
     private static boolean hasUsers(ItemStore log) {
         return log.get(AccessVersion.key()).isPresent();
     }
 
-    /** Topic ids and the salts of passwords are random, so only copies of one log have the same. */
-    private boolean isSameLog(ItemStore other) {
-        return topicsOf(items).stream()
-                        .anyMatch(topic ->
-                                other.get(PartitionHead.key(topic.partition(0))).isPresent())
-                || ItemIterator.stream(
-                                items,
-                                UserItem.range(ITEMS_PER_QUERY),
-                                (key, user) -> other.get(key).equals(Optional.of(user)))
-                        .anyMatch(isSame -> isSame);
-    }
-
-    private long countDropped(ItemStore old) {
-        long count = 0;
-        for (Topic topic : publicTopics(old)) {
-            Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(items).readAll(topic.partitions());
-            for (var had :
-                    new PartitionHeadStore(old).readAll(topic.partitions()).entrySet()) {
-                PartitionHead.Offsets used = had.getValue().offsets();
-                PartitionHead own = heads.get(had.getKey());
-                for (Range gap : own == null
-                        ? List.of(new Range(0, used.high()))
-                        : own.offsets().dropped().ranges()) {
-                    count += used.dropped()
-                            .keptBetween(Math.max(gap.from(), used.low()), Math.min(gap.to(), used.high()));
-                }
-            }
-        }
-        return count;
-    }
-
-    /** Returns how many partitions of the topic the old log has. One that only the old log has gets a head for a later growth. */
-    private int leaveGaps(Topic topic, Optional<ItemStore> old) {
+    /**
+     * Moves the end of each partition above all offsets that were used, and returns how many partitions have jumped. A
+     * partition that only the old log has gets a head too, because the topic may get that partition again.
+     */
+    private int leaveGaps(Topic topic, ReplacedLog old) {
         List<PartitionId> partitions = partitionsOf(
-                topic, Stream.concat(Stream.of(items), old.stream()).toList());
+                topic, Stream.concat(Stream.of(items), old.items().stream()).toList());
         partitions.stream()
                 .skip(topic.partitionCount())
                 .forEach(added -> items.put(
@@ -224,33 +205,54 @@ public final class LogSwitch {
                         PartitionHead.empty(0).encode(),
                         List.of(ItemFormatVersion.absentCondition())));
         gaps.mergeAll(topic, partitions);
-        Map<PartitionId, PartitionHead> oldHeads =
-                old.map(log -> new PartitionHeadStore(log).readAll(partitions)).orElse(Map.of());
+        Map<PartitionId, PartitionHead> oldHeads = old.items()
+                .map(log -> new PartitionHeadStore(log).readAll(partitions))
+                .orElse(Map.of());
+        Predicate<PartitionId> jumps = partition -> old.current().isEmpty() || !oldHeads.containsKey(partition);
         Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(items).readAll(partitions);
         boolean hasRows = items.get(TableItem.key(topic.name())).isPresent();
         new Lanes(environment.executor(), AT_ONCE).forEach(List.copyOf(heads.keySet()), partition -> {
-            Optional<PartitionHead.Offsets> used =
-                    Optional.ofNullable(oldHeads.get(partition)).map(PartitionHead::offsets);
-            long end = nextOffset(Objects.requireNonNull(heads.get(partition)).offsets(), used);
+            PartitionHead.Offsets own =
+                    Objects.requireNonNull(heads.get(partition)).offsets();
+            PartitionHead.Offsets used =
+                    oldHeads.getOrDefault(partition, PartitionHead.empty(0)).offsets();
+            long end = jumps.test(partition) ? endOfJump(Math.max(own.high(), used.high())) : endOfGap(own, used);
             for (Range gap : gaps.dropUpTo(partition, end).ranges()) {
-                if (hasRows
-                        && used.filter(known -> known.dropped().ranges().contains(gap))
-                                .isEmpty()) {
+                if (hasRows && !used.dropped().ranges().contains(gap)) {
                     RowRemoval rows = RowRemoval.of(partition, Bytes.EMPTY, gap.from(), gap.to());
                     items.put(rows.key(), rows.encode(), List.of(ItemFormatVersion.absentCondition()));
                 }
             }
         });
-        return (int) topic.partitions().stream().filter(oldHeads::containsKey).count();
+        return (int) topic.partitions().stream().filter(jumps).count();
     }
 
-    /** The gap also has the old end, so that a condition with that end differs from one with the new end. */
-    private long nextOffset(PartitionHead.Offsets own, Optional<PartitionHead.Offsets> old) {
+    /**
+     * Returns the next offset of a partition whose old end is known. It is one above that end. Otherwise a conditional
+     * write that has read the dropped records would expect exactly the new end, and would be accepted.
+     */
+    private static long endOfGap(PartitionHead.Offsets own, PartitionHead.Offsets used) {
+        boolean isUnchanged = used.high() == own.high() && used.dropped().equals(own.dropped());
+        return isUnchanged ? own.high() : used.high() + 1;
+    }
+
+    /** Returns the next offset of a partition whose old end is unknown. */
+    private long endOfJump(long highestKnown) {
         long jump = since2026(ChronoUnit.MICROS);
-        return old.map(used -> used.high() == own.high() && used.dropped().equals(own.dropped())
-                        ? own.high()
-                        : used.high() + 1)
-                .orElse(jump > own.high() ? jump : own.high() + DroppedOffsets.SHORTEST_JUMP);
+        return jump > highestKnown ? jump : highestKnown + DroppedOffsets.SHORTEST_JUMP;
+    }
+
+    private void skipProducerIds(ReplacedLog old) {
+        long next = Stream.concat(Stream.of(items), old.current().stream())
+                .flatMap(log -> log.get(ProducerIdBlock.key()).stream())
+                .map(item -> ProducerIdBlock.decode(item).end())
+                .reduce(since2026(ChronoUnit.MICROS), Math::max);
+        replace(ProducerIdBlock.key(), new ProducerIdBlock(next).encode());
+    }
+
+    /** Without this, a rollback to the replaced log would take this one for an outdated copy. */
+    private void markAsInService() {
+        items.put(LastMaintenanceRun.key(), LastMaintenanceRun.encode(items.now(environment.clock())), List.of());
     }
 
     /** A producer may have any later epoch, and be inside a transaction that began after the restored time. So no id stays. */
@@ -333,7 +335,7 @@ public final class LogSwitch {
     }
 
     /** No reader saves a position in an internal topic. */
-    private static List<Topic> publicTopics(ItemStore log) {
+    static List<Topic> publicTopics(ItemStore log) {
         return topicsOf(log).stream()
                 .filter(topic -> !topic.deleting() && !topic.name().isInternal())
                 .toList();

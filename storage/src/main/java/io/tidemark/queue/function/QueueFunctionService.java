@@ -30,6 +30,7 @@ import io.tidemark.queue.group.QueueFunction.Stop;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.time.Duration;
@@ -164,6 +165,17 @@ public final class QueueFunctionService {
     /** Returns the function of a queue; empty if it has none. */
     public ResultOrError<Optional<QueueFunction>> find(QueueName name) {
         return log.queues().open(name).map(queue -> store.find(queue).map(QueueFunctionItem::function));
+    }
+
+    /** Returns how many offsets of the dead-letter topic the redrive has not passed yet. */
+    public long redriveLag(QueueFunction function) {
+        return function.unfinishedRedrive()
+                .map(redrive -> log.heads()
+                        .read(new PartitionId(redrive.letters(), 0))
+                        .map(head -> head.offsets().dropped())
+                        .orElse(DroppedOffsets.NONE)
+                        .keptBetween(redrive.next(), redrive.end()))
+                .orElse(0L);
     }
 
     /** Starts the function of a queue, if it has one. Call it when records have become due without an append. */

@@ -207,14 +207,16 @@ public record QueueFunction(
         return stop != Stop.NONE;
     }
 
-    /** Returns how many offsets of the dead-letter topic the redrive has not passed yet. */
-    public long redriveLag() {
-        return redrive.map(range -> Math.max(0, range.end() - range.next())).orElse(0L);
+    /** Returns the redrive, unless it has passed all its offsets. */
+    public Optional<Redrive> unfinishedRedrive() {
+        return redrive.filter(range -> range.next() < range.end());
     }
 
     /** A call of an earlier run may have the next letters. So the redrive waits for those calls. */
     public boolean isRedriveDue(long nowMs) {
-        return redriveLag() > 0 && stop != Stop.ALL && runs.withoutLostCalls().earlierCalls(nowMs) == 0;
+        return unfinishedRedrive().isPresent()
+                && stop != Stop.ALL
+                && runs.withoutLostCalls().earlierCalls(nowMs) == 0;
     }
 
     public QueueFunction with(Settings changed) {

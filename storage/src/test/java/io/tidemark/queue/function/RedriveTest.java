@@ -15,6 +15,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.maintenance.GapWriter;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.QueueFunction.Settings;
 import io.tidemark.record.BatchWriter;
@@ -22,6 +23,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -80,7 +82,24 @@ final class RedriveTest {
                     .isNotEmpty()
                     .allMatch(each -> each.record().headers().isEmpty());
         });
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
+    }
+
+    @Test
+    void lagLeavesOutTheGapOfARestore() {
+        env.append(0, "a", "b");
+        giveUpAll();
+        Topic letters = value(env.deliver.topics().describe(FunctionEnvironment.LETTERS));
+        GapWriter gaps = new GapWriter(env.log.objects(), env.log.items(), env.log.environment());
+        gaps.mergeAll(letters, letters.partitions());
+        gaps.dropUpTo(letters.partition(0), 1L << 40);
+
+        value(env.functions.redrive(QUEUE));
+
+        assertThat(env.functions.redriveLag(env.stored())).isEqualTo(2);
+        env.seconds(5);
+        assertThat(sent()).hasSize(2);
+        assertThat(env.stored().unfinishedRedrive()).isEmpty();
     }
 
     @Test
@@ -145,7 +164,7 @@ final class RedriveTest {
         redrive();
 
         assertThat(env.values()).containsExactly(List.of("bob"));
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     private List<String> newLetters(int old) {
@@ -180,7 +199,7 @@ final class RedriveTest {
 
         assertThat(newLetters(10)).containsExactly(bad);
         assertThat(handled).hasSize(9).doesNotHaveDuplicates();
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     @Test
@@ -196,7 +215,7 @@ final class RedriveTest {
         env.seconds(1_800);
 
         assertThat(newLetters(10)).containsExactly("0");
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     @Test
@@ -243,7 +262,7 @@ final class RedriveTest {
         env.seconds(180);
 
         assertThat(env.calls).hasSize(1);
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
         assertThat(env.stored().lastFailure().orElseThrow().error()).contains("redrive has stopped", "redrive again");
         limitLetters(100_000);
         redrive();
@@ -265,7 +284,7 @@ final class RedriveTest {
                 .doesNotHaveDuplicates();
         assertThat(newLetters(10)).containsExactly(bad);
         assertThat(header(env.letters().get(10), "delivery.count")).isEqualTo("1");
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
         assertThat(env.stored().pause().refusals()).isZero();
         assertThat(env.stored().lastFailure().orElseThrow().error()).contains("404", "offset " + bad + " of orders-0");
     }
@@ -318,7 +337,7 @@ final class RedriveTest {
         env.seconds(50);
 
         assertThat(handled).contains(jobs(12));
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
         assertThat(newLetters(12)).isEmpty();
     }
 
@@ -335,7 +354,7 @@ final class RedriveTest {
         env.seconds(60);
 
         assertThat(env.status().lag()).isZero();
-        assertThat(env.stored().redriveLag()).isEqualTo(1);
+        assertThat(env.functions.redriveLag(env.stored())).isEqualTo(1);
     }
 
     private void limitLetters(int bytes) {
@@ -362,7 +381,7 @@ final class RedriveTest {
 
         assertThat(env.letters()).hasSize(3);
         assertThat(env.values()).containsExactly(List.of("order"));
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     @Test
@@ -387,7 +406,7 @@ final class RedriveTest {
         env.losesStarts = true;
         redrive();
         env.losesStarts = false;
-        assertThat(env.stored().redriveLag()).isEqualTo(1);
+        assertThat(env.functions.redriveLag(env.stored())).isEqualTo(1);
 
         env.seconds(60);
 
@@ -410,7 +429,7 @@ final class RedriveTest {
         env.seconds(800);
 
         assertThat(sent()).hasSize(9).doesNotHaveDuplicates();
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     @Test
@@ -420,7 +439,7 @@ final class RedriveTest {
         value(env.functions.redrive(QUEUE));
         value(env.log.process().topics().delete(LETTERS));
         env.seconds(31);
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
         env.append(0, "c");
         giveUpAll();
 
@@ -448,7 +467,7 @@ final class RedriveTest {
         redrive();
 
         assertThat(env.values()).containsExactly(List.of("new", "new"));
-        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     private void appendAsAnEarlierRelease(StoredRecord letter) {

@@ -1,0 +1,151 @@
+package io.tidemark.ops.repair;
+
+import io.tidemark.layout.LastMaintenanceRun;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.layout.UserItem;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemStore;
+import io.tidemark.topic.DroppedOffsets.Range;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The log that a restored log replaces, and whether it can tell what has happened since the backup.
+ *
+ * @param items empty if it is gone
+ */
+public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
+    public enum Kind {
+        /** It was in service last, so it knows each offset that was used. */
+        CURRENT,
+        /** It is older than the backup, so another copy of the log was in service after it. */
+        OUTDATED,
+        /** It shares no topic and no user with the backup. */
+        UNRELATED,
+        GONE
+    }
+
+    /** A DynamoDB table is replaced only if it owns the bucket, so it is current. A directory can hold anything. */
+    public static ReplacedLog of(ItemStore restored, Optional<ItemStore> replaced) {
+        if (replaced.isEmpty()) {
+            return new ReplacedLog(Kind.GONE, replaced);
+        }
+        if (restored.tableName().isPresent()) {
+            return new ReplacedLog(Kind.CURRENT, replaced);
+        }
+        if (!isSameLog(restored, replaced.get())) {
+            return new ReplacedLog(Kind.UNRELATED, replaced);
+        }
+        return new ReplacedLog(isBehind(replaced.get(), restored) ? Kind.OUTDATED : Kind.CURRENT, replaced);
+    }
+
+    /** Topic ids and the salts of passwords are random, so only copies of one log have the same. */
+    static boolean isSameLog(ItemStore one, ItemStore other) {
+        return LogSwitch.topicsOf(one).stream()
+                        .anyMatch(topic ->
+                                other.get(PartitionHead.key(topic.partition(0))).isPresent())
+                || ItemIterator.stream(
+                                one,
+                                UserItem.range(LogSwitch.ITEMS_PER_QUERY),
+                                (key, user) -> other.get(key).equals(Optional.of(user)))
+                        .anyMatch(isSame -> isSame);
+    }
+
+    private static boolean isBehind(ItemStore log, ItemStore backup) {
+        Instant lastInService = lastInService(log);
+        for (Topic topic : LogSwitch.publicTopics(backup)) {
+            Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(log).readAll(topic.partitions());
+            boolean hasNeverSeenTopic = heads.isEmpty()
+                    && topic.createdAt().isAfter(lastInService)
+                    && log.get(PendingTopicPurge.key(topic.id())).isEmpty();
+            if (hasNeverSeenTopic) {
+                return true;
+            }
+            for (var inBackup :
+                    new PartitionHeadStore(backup).readAll(topic.partitions()).entrySet()) {
+                PartitionHead head = heads.get(inBackup.getKey());
+                if (head != null
+                        && head.offsets().high() < inBackup.getValue().offsets().high()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns a time at which a log was still in service. With scheduled maintenance, it is at most ten minutes too
+     * early. {@code tidemark copy} leaves the time of the last run behind, but the sweep also marks each head daily.
+     */
+    static Instant lastInService(ItemStore log) {
+        long timeMs = lastMaintenanceMs(log);
+        for (Topic topic : LogSwitch.topicsOf(log)) {
+            timeMs = Math.max(timeMs, topic.createdAt().toEpochMilli());
+            for (PartitionHead head : new PartitionHeadStore(log)
+                    .readAll(List.of(topic.partition(0)))
+                    .values()) {
+                timeMs = Math.max(timeMs, head.objectCutoffMs());
+            }
+        }
+        return Instant.ofEpochMilli(timeMs);
+    }
+
+    private static long lastMaintenanceMs(ItemStore log) {
+        try {
+            return log.get(LastMaintenanceRun.key())
+                    .map(item -> LastMaintenanceRun.decode(item).toEpochMilli())
+                    .orElse(0L);
+        } catch (UnreadableItemException _) {
+            // Damage is a reason for a restore, so it must not stop one.
+            return 0;
+        }
+    }
+
+    /** Returns the items if they show what has happened since the backup. */
+    Optional<ItemStore> current() {
+        return kind == Kind.CURRENT ? items : Optional.empty();
+    }
+
+    /** Counts the offsets that only this log has. Call it after the restored log has got its gaps. */
+    Optional<Long> countDropped(ItemStore restored) {
+        return kind == Kind.OUTDATED ? Optional.empty() : items.map(log -> countDropped(log, restored));
+    }
+
+    private static long countDropped(ItemStore log, ItemStore restored) {
+        long count = 0;
+        for (Topic topic : LogSwitch.publicTopics(log)) {
+            Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(restored).readAll(topic.partitions());
+            for (var had :
+                    new PartitionHeadStore(log).readAll(topic.partitions()).entrySet()) {
+                PartitionHead.Offsets used = had.getValue().offsets();
+                PartitionHead own = heads.get(had.getKey());
+                List<Range> gaps = own == null
+                        ? List.of(new Range(0, used.high()))
+                        : own.offsets().dropped().ranges();
+                for (Range gap : gaps) {
+                    count += used.dropped()
+                            .keptBetween(Math.max(gap.from(), used.low()), Math.min(gap.to(), used.high()));
+                }
+            }
+        }
+        return count;
+    }
+
+    /** Returns the names of the topics that only this log has. */
+    List<String> droppedTopics(ItemStore restored) {
+        List<TopicId> kept =
+                LogSwitch.publicTopics(restored).stream().map(Topic::id).toList();
+        return items.map(LogSwitch::publicTopics).orElse(List.of()).stream()
+                .filter(topic -> !kept.contains(topic.id()))
+                .map(topic -> topic.name().value())
+                .toList();
+    }
+}
