@@ -518,7 +518,7 @@ paths:
       description: |
         Returns each record with `from <= timestamp < to` exactly once, whatever the order of the timestamps. Repeat
         the request with `page_token` until an answer has no `next_page_token`. A page can be empty before the end. A
-        parameter with an empty value counts as absent, except `key`. Without a token, an empty `search`, `contains`,
+        parameter with an empty value counts as absent, except `key`. Without a token, an empty `search`, `regex`, `exclude`, `contains`,
         `where` or `filters` is refused. With more than about 200 partitions, the token is too long for a URL: use `records:read`.
 
         With `Accept: text/event-stream`, a server (but not AWS Lambda) sends all pages in one answer. Each record is
@@ -568,6 +568,8 @@ paths:
           schema:
             $ref: "#/components/schemas/Format"
         - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/regex"
+        - $ref: "#/components/parameters/exclude"
         - $ref: "#/components/parameters/search_in"
         - $ref: "#/components/parameters/range_key"
         - $ref: "#/components/parameters/range_exact_key"
@@ -575,6 +577,7 @@ paths:
         - $ref: "#/components/parameters/where_ignore_case"
         - $ref: "#/components/parameters/range_filters"
         - $ref: "#/components/parameters/decimal_mark"
+        - $ref: "#/components/parameters/parse"
         - name: stats
           in: query
           description: The JSON of a `StatsQuestion`. The page then has `groups` in place of records.
@@ -671,6 +674,8 @@ paths:
           description: the zone of `by`, such as `Europe/Berlin` or `-05:00`; UTC if it is left out
           schema: {type: string}
         - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/regex"
+        - $ref: "#/components/parameters/exclude"
         - $ref: "#/components/parameters/search_in"
         - $ref: "#/components/parameters/range_ignore_case"
         - $ref: "#/components/parameters/range_contains"
@@ -680,6 +685,7 @@ paths:
         - $ref: "#/components/parameters/where_ignore_case"
         - $ref: "#/components/parameters/range_filters"
         - $ref: "#/components/parameters/decimal_mark"
+        - $ref: "#/components/parameters/parse"
         - name: page_token
           in: query
           description: from the answer before; only `split_bytes` and `limit` may differ from the first request
@@ -1012,10 +1018,12 @@ paths:
           schema:
             $ref: "#/components/schemas/Format"
         - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/regex"
+        - $ref: "#/components/parameters/exclude"
         - $ref: "#/components/parameters/search_in"
         - name: ignore_case
           in: query
-          description: With `true`, capital and small letters of `search` count as equal.
+          description: With `true`, capital and small letters of `search`, `regex` and `exclude` count as equal.
           schema: {type: boolean, default: false}
       responses:
         "200":
@@ -1356,6 +1364,7 @@ paths:
                 filters:
                   description: an array of up to 10 patterns, or its JSON text
                 decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
+                parse: {type: [string, array, "null"], items: {type: string}}
               examples:
                 - {from: "2026-12-21T09:00:00Z", to: "2026-12-21T10:00:00Z", where: city=Oslo}
       responses:
@@ -3116,6 +3125,30 @@ components:
         are also found as `base64:` and the beginning of their base64. An answer ends after a search of 128 MiB.
         With a bare `+`, it finds the text with spaces and the one with plus signs. `%2B` is only a plus.
       schema: {type: string}
+    regex:
+      name: regex
+      in: query
+      description: |
+        Works like `search`, with a regular expression in the syntax of RE2. It can have 1,000 characters with all
+        repetitions written out. `^` and `$` match at each line. A bare `+` is a space.
+      schema: {type: string}
+      example: error|fatal
+    exclude:
+      name: exclude
+      in: query
+      description: |
+        Leaves out the records in which `search` would find this string, or one of a JSON array of up to 20 strings.
+        A bare `+` is a space.
+      schema: {type: string}
+    parse:
+      name: parse
+      in: query
+      description: |
+        The format that gives fields to a value that is not JSON, or a JSON array of up to 10 formats to try in order.
+        A format is `lambda`, `logfmt`, `access`, `json`, `none` or a pattern. The default is
+        `["lambda","logfmt","access"]`. A bare `+` is a space. See `docs/reference/reading.md#log-lines`.
+      schema: {type: string}
+      example: <_> job <name> took <ms> ms
     range_contains:
       name: contains
       in: query
@@ -3125,7 +3158,7 @@ components:
       name: ignore_case
       in: query
       description: |
-        With `true`, capital and small letters of `search` and `contains` count as equal. `contains` can then have
+        With `true`, capital and small letters of `search`, `regex`, `exclude` and `contains` count as equal. `contains` can then have
         1,000 bytes.
       schema: {type: boolean, default: false}
     range_key:
@@ -3158,12 +3191,13 @@ components:
       name: filters
       in: query
       description: |
-        Only records that match one of these patterns, which are the `filters` of a subscription as JSON text. Only JSON
-        matches a pattern for JSON here. A bare `+` is a space.
+        Only records that match one of these patterns, which are the `filters` of a subscription as JSON text. Only JSON,
+        or a line in a format of `parse`, matches a pattern for JSON here. A bare `+` is a space.
 
         Only a read has the operator `compare`, as in `{"compare":[">",10]}`. It has one or two pairs of `=`, `!=`, `<`,
         `<=`, `>` or `>=` and a value. A text counts as the number, boolean or ISO 8601 time that it spells, and an empty
-        one as `null`, which meets only `["=",null]`. A text that is no time works only with `=` and `!=`.
+        one as `null`, which meets only `["=",null]`. A text that is no time works only with `=` and `!=`. So do
+        `{"glob":"/api/*"}` and `{"glob-ignore-case":"/api/*"}`. A date, a month or a year stands for its whole span.
       schema: {type: string}
       example: '[{"value":{"city":["Oslo"]}}]'
     decimal_mark:
@@ -3171,7 +3205,8 @@ components:
       in: query
       description: |
         The decimal mark of the texts that `compare` reads as numbers. The other mark then separates groups of three
-        digits. Without it, `1,200.00` is a number, and `1,200` and `800,50` are `uncompared`. It changes neither the
+        digits. Without it, `1,200.00` is a number. If `1,200` or `800,50` would decide about a record, the request
+        fails with DECIMAL_MARK_NEEDED. It changes neither the
         numbers in JSON objects, nor those of the patterns, nor `numeric`.
       schema: {type: string, enum: [point, comma]}
     search_in:
@@ -4025,6 +4060,8 @@ components:
         | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
         | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` names it |
         | PAGE_TOKEN_REFUSED | the `page_token` is damaged, is for another topic or query, or lies above the end of a restored log; start again without it |
+        | INVALID_CONDITION | `where` cannot be read, or has two readings; the message says what to write |
+        | DECIMAL_MARK_NEEDED | the string in `value`, of the record's field `field`, is another number with each decimal mark; send `decimal_mark` |
         | CONSENT_NEEDED | the change can delete data or move keys; `needs` says what the list `allow` lacks |
         | COMPACTED_TOPIC_HAS_RECORDS | a request with `allow` cannot add partitions to this topic |
       type: string
@@ -4052,7 +4089,8 @@ components:
           $ref: "#/components/schemas/KafkaError"
         kafka_error_code: {type: integer}
         error_name: {$ref: "#/components/schemas/ErrorName"}
-        field: {type: string, description: only with UNKNOWN_FIELD}
+        field: {type: string, description: only with UNKNOWN_FIELD and DECIMAL_MARK_NEEDED}
+        value: {type: string, description: only with DECIMAL_MARK_NEEDED}
         needs:
           description: only with CONSENT_NEEDED
           type: array
@@ -4468,11 +4506,12 @@ components:
         replay:
           description: only if this is a replay. Its times are epoch milliseconds.
           type: object
-          required: [subscription_name, mark, handled, from, to, conditions]
+          required: [subscription_name, mark, handled, uncompared, from, to, conditions]
           properties:
             subscription_name: {type: string, description: the subscription whose records it sends again}
             mark: {type: integer, format: int64, description: "its start, and the value of the header `tidemark-replay`"}
             handled: {type: integer, format: int64, description: how many records the function has handled}
+            uncompared: {type: integer, format: int64, description: how many records it has left out because its conditions could not parse or compare them}
             from: {type: integer, format: int64}
             to: {type: [integer, "null"], format: int64}
             conditions: {type: string, description: "the other fields of its request as JSON; empty without any; a fixed text once it is DONE and an hour old"}
@@ -5492,6 +5531,8 @@ components:
           $ref: "#/components/schemas/IsolationLevel"
         contains: {type: [string, "null"]}
         search: {type: [string, "null"]}
+        regex: {type: [string, "null"]}
+        exclude: {type: [string, array, "null"], items: {type: string}}
         search_in:
           $ref: "#/components/schemas/SearchScope"
         ignore_case: {type: [boolean, "null"]}
@@ -5513,6 +5554,7 @@ components:
         filters:
           description: an array of up to 10 patterns, or its JSON text
         decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
+        parse: {type: [string, array, "null"], items: {type: string}}
         max_wait_ms: {type: [integer, "null"], format: int32, minimum: 0, maximum: 20000}
         stats:
           anyOf:
@@ -5727,24 +5769,21 @@ components:
       additionalProperties: false
     Uncompared:
       description: |
-        The records that were left out only because `compare` could not read a value as a number or a time, or because a field lies in data that cannot be decoded; absent if
+        The records that were left out only because `compare` could not read a value as a number or a time, or because a field may lie in data that cannot be decoded or parsed; absent if
         there are none. `stats` also counts a record with a value that it cannot add or look into, and one in `too_large`. Empty and missing values do not count. Add up the pages of a read: each record counts once.
         The answer of a histogram includes the answers before it.
       type: object
       required: [count, example]
       properties:
         count: {type: integer, format: int64, minimum: 1}
-        needs_decimal_mark:
-          description: present if `decimal_mark` would decide whether one of these records matches. The example is then its value
-          const: true
         example:
-          description: One such value. Texts are cut to 60 characters.
+          description: One such value, and one that could not be parsed if there is any. Texts are cut to 60 characters.
           type: object
           required: [field, value, expected]
           properties:
             field: {type: string, description: "a path such as `value.amount`"}
             value: {type: string, description: "the value as a text, or `{…}` for an inner object, or `(binary data)`, or in parentheses why it cannot be decoded"}
-            expected: {type: string, enum: [number, time], description: "`time` if a time could not be read, otherwise `number`"}
+            expected: {type: string, enum: [number, time, fields], description: "`fields` if no format of `parse` fits a text that might match, `time` if a time could not be read, otherwise `number`"}
           additionalProperties: false
       additionalProperties: false
     LostOffsets:

@@ -218,6 +218,9 @@ public class Driver {
                 case "start" -> query.start(value.textValue());
                 case "end" -> query.end(value.textValue());
                 case "search" -> query.search(value.textValue());
+                case "regex" -> query.regex(value.textValue());
+                case "exclude" -> value.isArray() ? query.exclude(texts(value)) : query.exclude(value.textValue());
+                case "parse" -> value.isArray() ? query.parse(texts(value)) : query.parse(value.textValue());
                 case "key" -> query.key(value.textValue());
                 case "exact_key" -> query.exactKey(value.isTextual() ? value.asText() : untagged(value));
                 case "filters" -> query.filters(value.isNull() ? null : value.toString());

@@ -880,9 +880,50 @@ class Amounts(Case):
         self.create()
         self.write("800,50", "900", "1.200,00", "")
 
-        self.fails("(?i)800,50.*Add decimal_?mark", "read", query=self.search())
+        self.fails("(?i)800,50.*Set decimal_mark", "read", query=self.search())
         self.assertEqual(self.warnings("read", query=self.search(decimal_mark="comma")), "")
         self.assertEqual(self.texts(query=self.search(decimal_mark="comma")), ["800,50", "900", "1.200,00"])
+
+
+class LogLines(Case):
+    LINES = (
+        'level=error msg="disk full" url=/api/a',
+        '2026-05-20T10:00:00.000Z\tid-1\tINFO\t{"level":"error","url":"/health"}\n',
+        "10:00 job backup took 30 ms",
+        "10:01 FATAL level=error",
+    )
+
+    @only_on("server", "functions")
+    def test_lines_have_fields_and_a_text_that_might_match_gives_a_warning(self):
+        self.create()
+        self.write(*self.LINES)
+
+        self.assertRegex(self.warnings("read", query={"where": "level=error"}), "1 so far.*FATAL.*parse")
+        self.assertEqual(self.texts(query={"where": "level=error"}), list(self.LINES[:2]))
+        self.assertEqual(self.texts(query={"where": "url=/api/*"}), [self.LINES[0]])
+        formats = ["<_> <_> <*logfmt>", "none"]
+        self.assertEqual(self.texts(query={"where": "level=error", "parse": formats}), [self.LINES[3]])
+
+    @only_on("server", "functions")
+    def test_parse_reaches_stats_and_splits(self):
+        self.create()
+        self.write(*self.LINES)
+        query = {"where": "ms>5", "parse": "<_> job <name> took <ms> ms"}
+
+        (split,) = self.do("splits", query=query)["texts"]
+
+        self.assertEqual(self.texts(query={"split": split}), [self.LINES[2]])
+        self.assertIn('"backup"', json.dumps(self.do("stats", query=query | {"group_by": ["name"]})["groups"]))
+
+    @only_on("server", "functions")
+    def test_regex_and_exclude_select_by_text(self):
+        self.create()
+        self.write(*self.LINES)
+
+        self.assertEqual(self.texts(query={"regex": r"(?i)fatal|\d+ ms$"}), list(self.LINES[2:]))
+        self.assertEqual(self.texts(query={"regex": "error", "exclude": ["/health", "FATAL"]}), [self.LINES[0]])
+        self.assertEqual(self.texts(query={"exclude": "level"}), [self.LINES[2]])
+        self.fails("regex is wrong", "read", query={"regex": "("})
 
 
 class Reading(Case):
@@ -1280,7 +1321,7 @@ class Stats(Case):
         self.proxy.fate, self.faults = self.shrink, first()
 
         self.fails("(?i)more than 3 groups.*raise max_?groups", "stats", query={"group_by": ["g"], "max_groups": 3})
-        self.fails("(?i)1,200.*Add decimal_?mark", "stats", query={"numbers": ["n"]})
+        self.fails("(?i)1,200.*Set decimal_mark", "stats", query={"numbers": ["n"]})
         self.assertEqual(self.do("stats", query={"numbers": ["n"], "decimal_mark": "point"})["groups"][0][2][1], "1200")
         self.assertEqual(self.fails("too long a name", "stats", query={"group_by": ["long"]})["lost"], [0, 3, 4])
         self.assertEqual(

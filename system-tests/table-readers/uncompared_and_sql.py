@@ -50,11 +50,7 @@ def amount() -> tuple[str, dict[str, float]]:
         ("n/a", {}),
         ("", {}),
     ]
-    cell, numbers = chance.choice(cells)
-    # Without a named mark, a number is judged if each mark gives the same answer.
-    if numbers and len({numbers.get(mark, 0) > 750 for mark in ("point", "comma")}) == 1:
-        numbers.setdefault("", max(numbers.values()))
-    return cell, numbers
+    return chance.choice(cells)
 
 
 def tidemark(*words: str, status: int = 0) -> subprocess.CompletedProcess[str]:
@@ -91,14 +87,14 @@ with tempfile.NamedTemporaryFile("w", suffix=".csv", encoding="utf-8", newline="
         day = f"2022-0{chance.randint(1, 9)}-15"
         sent = chance.choice([day, day, day, "soon", ""])
         rows.writerow([1_779_292_800_000 + 1000 * (n + chance.randrange(20)), n, city, cell, sent])
-        for mark in "", "point", "comma":
+        for mark in "point", "comma":
             cleaned = [mark, n, city, bool(cell), numbers.get(mark), bool(sent), day if sent == day else None]
             database.execute("INSERT INTO clean VALUES (?, ?, ?, ?, ?, ?, ?)", cleaned)
     file.flush()
     tidemark("topics", "create", TOPIC, "--partitions=5", "retention.ms=-1")
     tidemark("load", TOPIC, file.name, "--key=n", "--time=time")
 
-for (pattern, sql), mark in itertools.product(SEARCHES, ["", "point", "comma"]):
+for (pattern, sql), mark in itertools.product(SEARCHES, ["point", "comma"]):
     wanted, unknown = select(mark, sql), len(select(mark, f"({sql}) IS NULL"))
     assert len(wanted) > 30 and unknown > 30
     search = {"filters": json.dumps([{"value": pattern}]), "decimal_mark": mark}

@@ -51,6 +51,10 @@ interface SearchOptions extends ReaderOptions {
   start?: Time;
   /** A text in the key, the value or a header. */
   search?: string;
+  /** Like `search`, with a regular expression in the syntax of RE2, such as "(?i)error|fatal". */
+  regex?: string;
+  /** Leaves out the records in which `search` would find one of these texts. */
+  exclude?: string | string[];
   key?: string | number | bigint | Uint8Array | object;
   /** Finds only the bytes that `write` stores for this key. `key` also finds other spellings. */
   exactKey?: string | number | bigint | Uint8Array | object;
@@ -60,6 +64,8 @@ interface SearchOptions extends ReaderOptions {
   filters?: object[];
   /** How conditions and sums read texts: "point" for 1,200.5, or "comma" for 1.200,5. */
   decimalMark?: "point" | "comma";
+  /** The formats of values that are not JSON, such as "json" or "<_> job <name> took <ms> ms". */
+  parse?: string | string[];
   partition?: number;
   /** True by default. */
   readCommitted?: boolean;
@@ -93,11 +99,14 @@ const CONNECT = ["token", "user", "password", "ca", "sign", "credentials", "time
 const WRITE_ALL = ["idempotencyKey", "batchBytes", "unlessChanged"] as const;
 const SELECTION = [
   "search",
+  "regex",
+  "exclude",
   "key",
   "exactKey",
   "where",
   "filters",
   "decimalMark",
+  "parse",
   "partition",
   "readCommitted",
 ] as const;
@@ -364,9 +373,29 @@ function refuseBesideASplit(options: ReadOptions): void {
   }
 }
 
+const NEED_VALUES = [
+  "start",
+  "end",
+  "search",
+  "regex",
+  "exclude",
+  "key",
+  "exactKey",
+  "where",
+  "filters",
+  "partition",
+  "split",
+] as const;
+
+/** An empty list is the same as none. */
+function listOf(given: string | string[] | undefined): string[] | undefined {
+  const all = [given ?? []].flat();
+  return all.length ? all : undefined;
+}
+
 /** A variable that is missing must not select more records. */
 function requireValues(given: ReadOptions | null): void {
-  for (const name of ["start", "end", "search", "key", "exactKey", "where", "filters", "partition", "split"] as const) {
+  for (const name of NEED_VALUES) {
     if (given && name in given && (given[name] ?? null) === null) {
       throw new RangeError(
         `${name} is ${given[name] === null ? "null" : "undefined"}. To read without it, leave it out.`,
@@ -416,22 +445,28 @@ function rangeOf(options: SplitOptions): Record<string, unknown> {
 function queryOf({
   start,
   search,
+  regex,
+  exclude,
   key,
   exactKey,
   where,
   filters,
   decimalMark,
+  parse,
   partition,
   readCommitted = true,
 }: SearchOptions): Record<string, unknown> {
   return {
     from: forApi(start),
     search,
+    regex,
+    exclude: listOf(exclude),
     key: key === undefined ? undefined : keyText(key),
     exact_key: exactKey === undefined ? undefined : toBase64(toStored(exactKey)),
     where,
     filters,
     decimal_mark: decimalMark,
+    parse: listOf(parse),
     partition,
     isolation_level: readCommitted ? "read_committed" : "read_uncommitted",
   };

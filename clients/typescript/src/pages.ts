@@ -14,7 +14,7 @@ export interface Page extends Progress {
   max_parallel?: number;
   lost?: { partition_id: number; from_offset: number; to_offset: number }[];
   held_back?: { partition_id: number; offsets: number; may_be_in_range: boolean }[];
-  uncompared?: { count: number; needs_decimal_mark?: boolean; example: { field: string; value: string } };
+  uncompared?: { count: number; example: { field: string; value: string; expected: string } };
 }
 
 export const heldBackOf = ({ held_back: held = [] }: Page): Map<number, number> =>

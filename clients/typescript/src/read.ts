@@ -200,18 +200,15 @@ function checkUncompared({ topic, query }: Cursor, { uncompared }: Page): void {
   const { count, example } = uncompared;
   const mark = query.decimal_mark as string | undefined;
   const search = `on ${example.field}` + (mark ? ` with a decimal ${mark}` : "");
-  requireDecimalMark(uncompared);
+  if (example.expected === "fields") {
+    warnOnce(
+      `In ${topic}, the read leaves out records that might match, but could not be parsed`,
+      `: ${count} so far, such as ${toJson(example.value)}. Give their format with parse.`,
+    );
+    return;
+  }
   warnOnce(
     `In ${topic}, the filters ${search} leave out records whose value could not be compared`,
     `: ${count} so far, such as ${toJson(example.value)}.`,
   );
-}
-
-export function requireDecimalMark(uncompared: Page["uncompared"]): void {
-  if (uncompared?.needs_decimal_mark) {
-    throw new TidemarkError(
-      `What ${toJson(uncompared.example.value)} in ${uncompared.example.field} means depends on the decimal mark.` +
-        ' Add decimalMark: "point" for numbers such as 1,200.5, or "comma" for 1.200,5.',
-    );
-  }
 }

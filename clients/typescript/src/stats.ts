@@ -5,7 +5,7 @@ import { add, compare, divide } from "./decimal.js";
 import { fromJson, isJson, toJson } from "./encoding.js";
 import { RecordsLost, TidemarkError, warn } from "./errors.js";
 import { heldBackOf, type Page, type Pages, type PageSettings } from "./pages.js";
-import { type ReaderOptions, requireDecimalMark } from "./read.js";
+import type { ReaderOptions } from "./read.js";
 import { planTokens } from "./splits.js";
 
 /** Fields are named as in conditions. */
@@ -158,7 +158,6 @@ export class StatsRead {
 
   #add(answer: Page): Page {
     const page = answer as StatsPage;
-    requireDecimalMark(page.uncompared);
     this.#uncompared += page.uncompared?.count ?? 0;
     this.#example ??= page.uncompared?.example;
     for (const [name, reason] of LOSSES) {

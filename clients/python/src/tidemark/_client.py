@@ -171,11 +171,14 @@ class Topic:
         *,
         cursor: str | bytes | None = None,
         search: str = _ALL,
+        regex: str = _ALL,
+        exclude: str | Sequence[str] = _ALL,
         key: Any = _ALL,
         exact_key: Any = _ALL,
         where: str = _ALL,
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
+        parse: str | Sequence[str] | None = None,
         partition: int = _ALL,
         newest_first: bool = False,
         limit: int | None = None,
@@ -187,6 +190,8 @@ class Topic:
 
         `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
         `where` has conditions as the command takes them, such as "city=Oslo and sum>100".
+        `regex` works like `search`, in the syntax of RE2. `exclude` leaves out what `search` would find.
+        `parse` gives the formats of values that are not JSON, such as "json" or "<_> job <name> took <ms> ms".
         `decimal_mark` says how conditions read texts: "point" for 1,200.5, or "comma" for 1.200,5.
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         With the `cursor` of an earlier read, it goes on from there to the present end. Select what that read did, or nothing.
@@ -197,6 +202,7 @@ class Topic:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
         keys = self._keys(key, exact_key)
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
+        query |= _text_options(regex, exclude, parse)
         query |= _end_and_order(end, newest_first)
         if _is_given(split=split):
             _refuse_beside_a_split(query, cursor)
@@ -217,11 +223,14 @@ class Topic:
         end: Time = _ALL,
         *,
         search: str = _ALL,
+        regex: str = _ALL,
+        exclude: str | Sequence[str] = _ALL,
         key: Any = _ALL,
         exact_key: Any = _ALL,
         where: str = _ALL,
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
+        parse: str | Sequence[str] | None = None,
         partition: int = _ALL,
         newest_first: bool = False,
         read_committed: bool = True,
@@ -229,6 +238,7 @@ class Topic:
         """Cuts what `read` would give now into parts. Each is a text for `read(split=…)`, in any thread or process."""
         keys = self._keys(key, exact_key)
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
+        query |= _text_options(regex, exclude, parse)
         return find_splits(Pages(self._http, self._path), self.name, query | _end_and_order(end, newest_first))
 
     def stats(
@@ -244,11 +254,14 @@ class Topic:
         max_groups: int = 100_000,
         max_parallel: int | None = None,
         search: str = _ALL,
+        regex: str = _ALL,
+        exclude: str | Sequence[str] = _ALL,
         key: Any = _ALL,
         exact_key: Any = _ALL,
         where: str = _ALL,
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
+        parse: str | Sequence[str] | None = None,
         partition: int = _ALL,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
@@ -263,6 +276,7 @@ class Topic:
         local = local_range(start, end) if zone else {}
         start, end = _ALL if "from" in local else start, _ALL if "to" in local else end
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed) | local
+        query |= _text_options(regex, exclude, parse)
         lists = {"group_by": group_by, "numbers": numbers, "last": last}
         fields = {name: [given] if isinstance(given, str) else list(given) for name, given in lists.items()}
         query |= _end_and_order(end, False) | {"stats": {"by": by, "zone": str(zone) if zone else None, **fields}}
@@ -274,11 +288,14 @@ class Topic:
         *,
         cursor: str | bytes | None = None,
         search: str = _ALL,
+        regex: str = _ALL,
+        exclude: str | Sequence[str] = _ALL,
         key: Any = _ALL,
         exact_key: Any = _ALL,
         where: str = _ALL,
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
+        parse: str | Sequence[str] | None = None,
         partition: int = _ALL,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
@@ -295,6 +312,7 @@ class Topic:
         keys = self._keys(key, exact_key)
         token = "latest" if start == "latest" else None
         query = _query(_ALL if token else start, search, keys, where, filters, decimal_mark, partition, read_committed)
+        query |= _text_options(regex, exclude, parse)
         first = Cursor(self.name, query, token, {}, True)
         if cursor:
             first = parse_cursor(self.name, cursor, _fixed(query, start, _ALL))
@@ -389,6 +407,15 @@ def _refuse_beside_a_split(query: dict[str, Any], cursor: str | bytes | None) ->
     given = [OPTIONS.get(name, name) for name, value in query.items() if (name, value) != _COMMITTED]
     if given:
         raise ValueError(f"A split has its own selection. Give {', '.join(given)} to splits, and not to read.")
+
+
+def _text_options(regex: str, exclude: str | Sequence[str], parse: str | Sequence[str] | None) -> dict[str, Any]:
+    options: dict[str, Any] = {"regex": regex} if _is_given(regex=regex) else {}
+    lists = {"exclude": exclude if _is_given(exclude=exclude) else (), "parse": () if parse is None else parse}
+    for name, given in lists.items():
+        if texts := [given] if isinstance(given, str) else list(given):
+            options[name] = texts
+    return options
 
 
 def _query(

@@ -201,17 +201,13 @@ class Records(Iterator[TopicRecord]):
 def _check_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
     example, mark = uncompared["example"], start.query.get("decimal_mark")
     search = f"on {example['field']}" + (f" with a decimal {mark}" if mark else "")
-    require_decimal_mark(uncompared)
+    if example["expected"] == "fields":
+        warn_once(
+            f"In {start.topic}, the read leaves out records that might match, but could not be parsed",
+            f": {uncompared['count']} so far, such as {example['value']!r}. Give their format with parse.",
+        )
+        return
     warn_once(
         f"In {start.topic}, the filters {search} leave out records whose value could not be compared",
         f": {uncompared['count']} so far, such as {example['value']!r}.",
     )
-
-
-def require_decimal_mark(uncompared: dict[str, Any]) -> None:
-    if uncompared.get("needs_decimal_mark"):
-        example = uncompared["example"]
-        raise TidemarkError(
-            f"What {example['value']!r} in {example['field']} means depends on the decimal mark."
-            ' Add decimal_mark="point" for numbers such as 1,200.5, or "comma" for 1.200,5.'
-        )

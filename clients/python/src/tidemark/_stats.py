@@ -13,7 +13,7 @@ from ._errors import RecordsLost, TidemarkError
 from ._http import Http
 from ._log import warn
 from ._pages import Page, Pages, held_back_of
-from ._read import OnLost, require_decimal_mark
+from ._read import OnLost
 from ._splits import plan_tokens
 
 if TYPE_CHECKING:
@@ -129,7 +129,6 @@ class StatsRead:
 
     def _add(self, page: Page) -> Page:
         uncompared = page.get("uncompared", {})
-        require_decimal_mark(uncompared)
         with self._lock:
             self._uncompared += uncompared.get("count", 0)
             self._example = self._example or uncompared.get("example", {})

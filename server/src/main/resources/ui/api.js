@@ -28,8 +28,8 @@ function takeToken(given) {
 
 export class ApiError extends Error {
   /** @param problem the API's JSON. It has no `error_code` if a gateway has sent the error, and not Tidemark. */
-  constructor(status, message, { error_code: code, error_name: errorName, needs } = {}) {
-    super(message);
+  constructor(status, message, { error_code: code, error_name: errorName, needs, field, value } = {}) {
+    super(errorName === 'DECIMAL_MARK_NEEDED' ? `What ${JSON.stringify(value)} in ${field} means depends on the decimal mark. Choose one.` : message);
     this.status = status;
     this.code = code;
     this.errorName = errorName;

@@ -7,9 +7,9 @@ export const WITH_LOGIN = token ? ', with the --url and the login of this page' 
 
 /** @param query the parameters of a range, or `partition` and `offset` */
 export function readCommand(topic, query, format) {
-  const { from, to, partition, offset, key, where, decimal_mark: mark, search, order } = query;
+  const { from, to, partition, offset, key, where, decimal_mark: mark, search, regex, exclude, parse, order } = query;
   // The port of `tidemark page` serves no commands.
-  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, where, 'decimal-mark': mark, grep: search, format })
+  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, where, 'decimal-mark': mark, grep: search, regex, exclude: exclude && JSON.parse(exclude)[0], parse, format })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name}=${quote(String(value))}`);
   const flags = [query.ignore_case && '--ignore-case', query.where_ignore_case && '--where-ignore-case', order === 'newest' && '--newest'];

@@ -6,13 +6,18 @@ const CLOCK = String.raw`\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?`;
 const TIME = String.raw`\d{4}-\d\d-\d\d(?:[T ]${CLOCK}(?: ?(?:Z|[-+]\d\d(?::?\d\d)?))?)?|${CLOCK}|-?\d+(?:\.\d+)?s`;
 const BOUND = String.raw`${TIME}|\d{4}-\d\d`;
 const PATH = String.raw`[\p{L}_@$][\p{L}\p{N}_@$.-]*`;
-const VALUE = String.raw`(?=\s*$|\s+and\s|(?:\s+or|(?<! =)\s+OR)\s+(?!and\s|or\s)[^=!<>]+[=!<>])| ?(${STRING}|${TIME}|(?:[^\s"=]|=\w)\S*?)`;
+const MEDIA_PARAMETER = String.raw`; ?(?:charset|boundary|version|profile|codecs|encoding|q|v)=[^\s,;&|]+`;
+const MEDIA_TYPE = String.raw`[\w*]+/[\w.+*-]+`;
+const VALUE = String.raw`(?=\s*$|\s+and\s|(?:\s+or|(?<! =)\s+OR)\s+(?!and\s|or\s)[^=!<>]+[=!<>])| ?(${STRING}|${TIME}|${MEDIA_TYPE}(?:${MEDIA_PARAMETER})+|(?:[^\s"=]|=\w)\S*?)`;
 const TEST = String.raw` ?(?:(==|!=|<>|=)(?:${VALUE})|(<=|>=|<|>) ?(${NUMBER}|-?\.\d+|${BOUND}|"(?:${BOUND})"))`;
 const AND = String.raw`\s+(?:and|&&?)|\s*[,;]`;
 const OR = String.raw`\s+(?:or|\|\|?)`;
 
 /** A value in other quotes, with the rest of an operator, or with a second condition. Some values are like that. */
 const LOOKS_LIKE_SYNTAX = /^['‘“`].*['’”`]$|^[=<>!~"]|&&|\|\||(?:[\s,;|]|^[^?&]*&).*[=<>]/s;
+/** The query of a URL, whose "=" begins no second condition. */
+const QUERY = /\?[^\s=?]+=(?:(?!&&|\|\|)\S)*/g;
+const AND_OR = /(?<=\S)\s+(and|or)\s+/gi;
 const LITERALS = ['true', 'false', 'null'];
 
 const isAll = (pattern, text) => new RegExp(`^(?:${pattern})$`, 'u').test(text);
@@ -64,13 +69,16 @@ export function readSearch(typed) {
   return { conditions, other, search: textIn(texts) || undefined, refusal: refusalOf(typed, conditions, texts) };
 }
 
-const isKey = ({ path, operator }) => path === 'key' && operator === '=';
+/** In double quotes, a star is only a star. */
+const hasWildcard = (value) => value.includes('*') && !isAll(STRING, value);
+
+export const isKey = ({ path, operator, value }) => path === 'key' && operator === '=' && !hasWildcard(value);
 
 /** The filters have no operator for `!=` in any case, and a key is found by its bytes. */
 export const needsCase = (condition) => isKey(condition) || condition.operator === '!=';
 
 /** Returns whether a condition asks for a text that has only one spelling, unlike a number or a time. */
-export const equalsText = ({ operator, value }) => operator === '=' && operand(value).startsWith('"') && !isTime(value);
+export const equalsText = ({ operator, value }) => operator === '=' && operand(value).startsWith('"') && !isAll(BOUND, textOf(value)) && !hasWildcard(value);
 
 /** @param texts the typed words that belong to no condition */
 function refusalOf(typed, conditions, texts) {
@@ -97,10 +105,27 @@ export function namesBeforeOperators(typed, names) {
   return present.length ? typed.replace(new RegExp(STRING, 'gu'), '""').match(new RegExp(String.raw`(?<=^|\s)(?:${present.join('|')})(?= ?[=!<>])`, 'gu')) ?? [] : [];
 }
 
-/** Returns a sentence if the value of a condition looks like syntax. Double quotes say that the text is meant. */
-const unclear = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_SYNTAX.test(value)
-  && `In the condition for ${nameOf(path)}, the value is ${value}. Write "and" between conditions, one of = != < <= > >= in each, `
-  + 'and only double quotes around a value. If you mean this value, put it in double quotes.';
+/** Returns a sentence if the value of a condition has two readings. Double quotes say that the text is meant. */
+function unclear(condition) {
+  const { path, operator, value } = condition;
+  if (isAll(STRING, value)) {
+    return undefined;
+  }
+  const withoutQuery = value.replace(QUERY, '?');
+  const isMediaType = new RegExp(`^${MEDIA_TYPE} ?[;,]`).test(value);
+  if (LOOKS_LIKE_SYNTAX.test(isMediaType ? withoutQuery.replace(new RegExp(MEDIA_PARAMETER, 'gi'), '') : withoutQuery)) {
+    return `In the condition for ${nameOf(path)}, the value is ${value}. Write "and" between conditions, one of = != < <= > >= in each, `
+      + 'and only double quotes around a value. If you mean this value, put it in double quotes.';
+  }
+  // "Not Oslo or Bergen" means neither of them.
+  const each = value.replace(AND_OR, (_, word) => ` ${operator === '!=' ? 'and' : word} ${written(path, operator, '')}`);
+  const several = isKey(condition) ? 'search once for each key' : `write ${written(path, operator, each)}`;
+  return each !== value
+    && `${written(path, operator, value)} has two readings. For several values, ${several}. For one value, write ${written(path, operator, quoted(value))}`;
+}
+
+/** Returns what to type for a condition. */
+export const written = (path, operator, value) => (/[\s=!<>]/.test(path) ? quoted(nameOf(path)) : nameOf(path)) + operator + value;
 
 /** Returns the parameters `key` and `where` of a range. Quotes leave the API no other way to read a name or a text. */
 export function parameters(conditions) {
@@ -110,16 +135,13 @@ export function parameters(conditions) {
     i === 0 ? '' : beginsAlternative ? ' or ' : ' and ',
     isPlain(nameOf(path)) ? nameOf(path) : quoted(nameOf(path)),
     operator,
-    isPlain(value) || !operand(value).startsWith('"') ? value : operand(value),
+    isPlain(value) || hasWildcard(value) || !operand(value).startsWith('"') ? value : operand(value),
   ].join('')).join('');
   return { key: key && textOf(key.value), where: where || undefined };
 }
 
-/** Only the lists of `=` have plain texts. */
-export const allowedEntry = (json, ignoresCase) => (ignoresCase && /^"[^"]/.test(json) ? `{"equals-ignore-case":${json}}` : json);
-
 /** Returns what to type for the records of a key. */
-export const keyCondition = (key) => `key=${/^[^\s"=\p{C}][^\s\p{C}]*$/u.test(key) && !LOOKS_LIKE_SYNTAX.test(key) ? key : quoted(key)}`;
+export const keyCondition = (key) => `key=${/^[^\s"=\p{C}][^\s\p{C}]*$/u.test(key) && !LOOKS_LIKE_SYNTAX.test(key) && !hasWildcard(key) ? key : quoted(key)}`;
 
 export const quoted = (text) => JSON.stringify(text).replace(/\p{Cc}/gu, (control) => `\\u00${control.charCodeAt(0).toString(16)}`);
 export const textOf = (value) => (isAll(STRING, value) ? JSON.parse(value) : value);

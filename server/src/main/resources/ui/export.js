@@ -1,7 +1,6 @@
 /** Writes the committed records of a query into a file. */
 
 import { readCommand, WITH_LOGIN } from './command.js';
-import { nameOf, quoted } from './conditions.js';
 import { CSV_HEADER, csvLine } from './csv.js';
 import { button, h, redraw } from './dom.js';
 import { count, size } from './format.js';
@@ -99,10 +98,6 @@ async function exportRecords(topic, { view, range, partitions }, format, { signa
     ? rangePages(topic, { ...range, isolation_level: 'read_committed' }, signal, waiting)
     : committedFrom(topic, partitions[view.partition], view.offset, signal);
   for await (const page of pages) {
-    if (page.uncompared?.needs_decimal_mark) {
-      const { value, field } = page.uncompared.example;
-      throw new Error(`Whether ${quoted(value)} in ${nameOf(field)} matches depends on the decimal mark. Choose it above, and export again.`);
-    }
     const whole = page.data.filter((record) => !record.too_large);
     uncompared = addUncompared(uncompared, page.uncompared);
     heldBack ??= page.held_back?.filter((held) => held.may_be_in_range);

@@ -1,27 +1,29 @@
 /** Says which conditions probably mean something else than the user thinks, and why an answer is empty. The commands do the same, in SearchHints.java. */
 
-import { allowedEntry, equalsText, field, isNumber, isOrdering, isTime, nameOf, namesBeforeOperators, needsCase, operand, pathOf, quoted, textOf } from './conditions.js';
+import { equalsText, field, isKey, isNumber, isOrdering, isTime, nameOf, namesBeforeOperators, needsCase, operand, pathOf, quoted, textOf, written } from './conditions.js';
 import { iso } from './format.js';
 import { nearestName } from './nearest.js';
 import { isObject, newest, sample } from './sample.js';
 import { bytesOf } from './text.js';
 
 const MAX_SHOWN = 40;
-const PERIOD = /^[1-8]\d{3}(-\d\d){0,2}$/;
 
 /**
  * Returns at most one hint for each condition, from a look at the newest records. A search that has found records must not
  * pay for a second scan, so a question that needs one gets no answer then.
  *
- * @param range the parameters `from`, `to`, `partition` and `decimal_mark`
+ * @param range the parameters `from`, `to`, `partition`, `decimal_mark` and `parse`
  * @param reading as `readSearch` returns it
  * @param hasRecords whether the answer has any; undefined for the live view
  */
 export async function hintsFor(topic, range, { conditions, search }, hasRecords, signal, view) {
   const { ignore_case: ignoresCase } = view;
-  const mayHideName = search !== undefined && !view.only_text && /[=<>]/.test(view.search);
+  if (hasRecords === false && !view.regex && /\||\.\*/.test(search ?? '')) {
+    return [`The search finds the exact text ${search}. For a regular expression, choose "Regular expression" under "More".`];
+  }
+  const mayHideName = search !== undefined && !view.only_text && !view.regex && /[=<>]/.test(view.search);
   const areMet = hasRecords && !conditions.some((condition) => condition.beginsAlternative);
-  const doubtful = conditions.filter((condition) => !areMet || condition.operator !== '=' || PERIOD.test(textOf(condition.value))
+  const doubtful = conditions.filter((condition) => !areMet || condition.operator !== '='
     || (!ignoresCase && hasCase(condition)) || isBareWord(condition));
   if (hasRecords !== false && !doubtful.length && !mayHideName) {
     return [];
@@ -30,10 +32,8 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
   const sampled = inRange.isEmpty ? { ...range, from: undefined, to: undefined } : range;
   const { records, fields } = inRange.isEmpty ? await sample(topic, sampled, signal) : inRange;
 
-  const probe = (path, allowed, span) => newest(topic, { ...sampled, ...span, filters: `[{${field(path, allowed)}}]` }, 1, signal);
-
-  /** Looks for one record, as far back as one request gets. */
-  const find = (path, allowed) => (hasRecords ? undefined : probe(path, allowed));
+  // A probe must not fail for a decimal mark that the search itself did not need.
+  const probe = (path, allowed, span) => newest(topic, { ...sampled, ...span, decimal_mark: range.decimal_mark ?? 'point', filters: `[{${field(path, allowed)}}]` }, 1, signal);
 
   const times = records.map((record) => record.timestamp);
   const isSorted = times[0] > times.at(-1) && times.at(-1) >= 0 && times.every((time, i) => i === 0 || time <= times[i - 1]);
@@ -48,12 +48,12 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
     return page ? page.data.length > 0 : otherwise;
   };
 
-  const rules = areMet ? [hiddenField, severalValues, wholePeriod, otherField, keptUnread, thousands]
-    : [hiddenField, missingField, severalValues, wholePeriod, otherCase, otherField, keptUnread, thousands, textField, numberKey];
+  const rules = areMet ? [hiddenField, otherField, keptUnread, thousands]
+    : [hiddenField, missingField, otherCase, otherField, keptUnread, thousands, textField, numberKey];
   const hints = new Set(mayHideName ? fieldsAsText(view.search, conditions, fields) : []);
   for (const condition of records.length ? doubtful : []) {
-    for (const rule of areMet && condition.operator === '=' ? [wholePeriod, otherCase, otherField] : rules) {
-      const hint = await rule(condition, { records, fields, conditions, find, finds, findInSample, range, ignoresCase });
+    for (const rule of areMet && condition.operator === '=' ? [otherCase, otherField] : rules) {
+      const hint = await rule(condition, { records, fields, conditions, finds, findInSample, range, ignoresCase });
       if (hint) {
         hints.add(hint);
         break;
@@ -62,9 +62,6 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
   }
   return !hints.size && inRange.isEmpty && hasRecords === false ? ['The range has no records.'] : [...hints];
 }
-
-/** Returns what to type for a condition. */
-const written = (path, operator, value) => (/[\s=!<>]/.test(path) ? quoted(nameOf(path)) : nameOf(path)) + operator + value;
 
 /** The syntax can take the name of a field as a text, or a part of that name. */
 const fieldsAsText = (typed, conditions, fields) => namesBeforeOperators(typed, [...fields.keys()].flatMap((path) => [path, nameOf(path)]))
@@ -75,48 +72,11 @@ const fieldsAsText = (typed, conditions, fields) => namesBeforeOperators(typed, 
 const hiddenField = ({ path, operator, value }, { fields }) => !path.includes('.') && fields.has(`value.${path}`)
   && `${path} means the whole ${path} of a record. For the field with that name, write value.${path}${operator}${value}`;
 
-const isBareWord = ({ path, operator, value }) => /^[\p{L}_@$]/u.test(value) && operand(value).startsWith('"') && !(path === 'key' && operator === '=');
+const isBareWord = ({ path, operator, value }) => /^[\p{L}_@$]/u.test(value) && operand(value).startsWith('"') && !isKey({ path, operator, value });
 
 const otherField = (condition, { fields }) => isBareWord(condition) && fields.has(pathOf(condition.value))
   && `${written(condition.path, condition.operator, condition.value)} compares with the text ${quoted(condition.value)}, `
   + `and not with the field ${condition.value}. A condition cannot compare two fields.`;
-
-async function severalValues({ path, operator, value }, { conditions, fields, find, ignoresCase }) {
-  const values = value.split(/\s+or\s+/i);
-  if (values.length === 1 || (path === 'key' && operator === '=') || textOf(value) !== value) {
-    return undefined;
-  }
-  const whole = await find(path, `[${allowedEntry(JSON.stringify(value), ignoresCase)}]`);
-  const exists = whole ? whole.data.length : textsAt(path, fields).some((text) => isSameText(text, value));
-  return !exists && `No ${!whole || whole.next_page_token ? 'recent ' : ''}record has the whole value ${value}. For several values, write `
-    + values.map((each) => written(path, operator, each)).join(operator === '=' ? ' or ' : ' and ')
-    + (conditions.length > 1 ? ' ("and" binds tighter than "or")' : '');
-}
-
-/** A year, a month or a day is its first moment. With some operators, people mean all of it. */
-async function wholePeriod({ path, operator, value }, { fields, find }) {
-  const period = textOf(value);
-  if (!PERIOD.test(period) || Number.isNaN(Date.parse(period)) || ['<', '>='].includes(operator) || (path === 'key' && operator === '=')) {
-    return undefined;
-  }
-  const parts = period.split('-').map(Number);
-  const first = period + '-01'.repeat(3 - parts.length);
-  const [year, month = 1, day = 1] = [...parts.slice(0, -1), parts.at(-1) + 1];
-  const end = new Date(Date.UTC(year, month - 1, day)).toISOString().slice(0, 10);
-  const values = (fields.get(path) ?? []).filter((each) => each !== null && each !== '' && !isObject(each));
-  const hasFinerTimes = values.length
-    ? values.some((each) => each.length > period.length && /^\d{4}-\d\d(-\d\d.*)?$/.test(each))
-    : (await find(path, `[{"compare":[">","${first}","<","${end}"]}]`))?.data.length > 0;
-  const next = end.slice(0, period.length);
-  const unit = ['year', 'month', 'day'][parts.length - 1];
-  const meaning = ` means ${written(path, operator, unit === 'day' ? `${first}T00:00Z` : first)}`;
-  return hasFinerTimes && written(path, operator, period) + {
-    '<=': `${meaning}. To include the whole ${unit}, write ${written(path, '<', next)}`,
-    '>': `${meaning}. To begin after that ${unit}, write ${written(path, '>=', next)}`,
-    '=': ` does not find the whole ${unit}. Write ${written(path, '>=', period)} and ${written(path, '<', next)}`,
-    '!=': ` does not leave out the whole ${unit}. Write ${written(path, '<', period)} or ${written(path, '>=', next)}`,
-  }[operator];
-}
 
 const textsAt = (path, fields) => fields.get(path)?.filter((each) => typeof each === 'string') ?? [];
 
@@ -159,7 +119,7 @@ async function missingField({ path }, { records, fields, finds }) {
   }
   const missing = `No recent record has the field ${nameOf(path)}.`;
   if (path.startsWith('value.') && !fields.get('value')?.some(isObject)) {
-    return `${missing} Their values are not JSON objects. Choose "Search for this as text".`;
+    return `${missing} Their values are neither JSON objects nor in a known format. Give one under "More", or choose "Search for this as text".`;
   }
   return missing + didYouMean(path, fields);
 }

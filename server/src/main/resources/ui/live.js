@@ -13,7 +13,7 @@ const WAIT_MS = token ? 0 : 15_000;
 /**
  * Follows until the signal aborts. Returns a function that gives the curl command for the same records.
  *
- * @param on has `arrived(page)`, `interrupted()` for a lost connection, and `ended(reason)`
+ * @param on has `arrived(page)`, `interrupted()` for a lost connection, and `ended(reason, error)`
  */
 export function follow(topic, scene, limit, signal, on) {
   const path = `${topicPath(topic)}/records`;
@@ -44,7 +44,7 @@ async function poll(topic, { filter, partitions, error: firstError }, query, sig
       }
       // An error without a code is that of a proxy, which can answer anything during a restart.
       if (error.code && error.status < 500 && !error.isTemporary) {
-        on.ended(REASONS[error.errorName] ?? REASONS[error.code] ?? error.message);
+        on.ended(REASONS[error.errorName] ?? REASONS[error.code] ?? error.message, error);
         return;
       }
       hasFailed = true;

@@ -76,7 +76,8 @@ export class RecordTable {
     this.more = button('', () => this.#reporting(() => this.#addPage()), { class: false, hidden: true });
     this.element = h('div', {},
       h('div', { class: 'toolbar' }, search.input, extrasButton('Options'),
-        h('div', { class: 'extra' }, search.ignoreCase, this.order, this.partition, this.offset, this.followButton, stats.button)),
+        h('div', { class: 'extra' }, search.ignoreCase, search.moreButton, this.order, this.partition, this.offset, this.followButton, stats.button)),
+      search.more,
       search.hint,
       search.uncompared,
       this.hints,
@@ -147,6 +148,7 @@ export class RecordTable {
     this.#reading = new AbortController();
     this.#loaded = undefined;
     this.search.answered(false);
+    this.search.failed(undefined);
     this.status.textContent = 'Loading…';
     this.more.hidden = true;
     this.indexHint.hidden = true;
@@ -175,6 +177,7 @@ export class RecordTable {
       if (!signal.aborted) {
         this.#loaded = undefined;
         this.status.textContent = error.message;
+        this.search.failed(error);
         // Only a range keeps its place after an error.
         this.more.hidden = !(error.isTemporary && this.source?.remainder);
         this.more.textContent = 'Try again';
@@ -273,8 +276,8 @@ export class RecordTable {
   }
 
   async #showHints(hasRecords, signal) {
-    const { range: { from, to, partition, decimal_mark: mark }, reading, view } = this.scene;
-    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, reading, hasRecords, signal, view)
+    const { range: { from, to, partition, decimal_mark: mark, parse }, reading, view } = this.scene;
+    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark, parse }, reading, hasRecords, signal, view)
       .catch(() => []); // the answer stays right without them
     if (!signal.aborted) {
       this.hints.textContent = hints.join('\n');
@@ -352,7 +355,8 @@ export class RecordTable {
     this.command = follow(this.topic, this.scene, MAX_LIVE_ROWS, signal, {
       arrived: (page) => this.#arrived(page),
       interrupted: () => (this.status.textContent = 'The connection is lost. Connecting again…'),
-      ended: (reason) => {
+      ended: (reason, error) => {
+        this.search.failed(error);
         this.#loaded = undefined;
         this.status.textContent = `${reason} The live view has ended after ${count(this.shown, 'new record')}.`;
       },

@@ -49,12 +49,12 @@ export async function readScene(topic, view, { partitions, signal }) {
   const typed = readSearch(view.search ?? '');
   typed.refusal ||= view.ignore_case && typed.conditions.some(needsCase) && NEEDS_CASE;
   typed.refusal ||= view.decimal_mark === 'comma' && typed.conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && ONLY_POINT;
-  const reading = view.only_text ? { conditions: [], search: view.search } : typed;
+  const reading = view.only_text || view.regex ? { conditions: [], search: view.search } : typed;
   const { key, where } = parameters(reading.conditions);
-  const { search } = reading;
+  const [search, regex] = view.regex ? [undefined, reading.search] : [reading.search, undefined];
   const filter = {
-    partition: view.partition, key, where, search,
-    where_ignore_case: where && view.ignore_case, ignore_case: search && view.ignore_case, decimal_mark: where && view.decimal_mark,
+    partition: view.partition, key, where, search, regex, exclude: view.exclude && JSON.stringify([view.exclude]), parse: view.parse,
+    where_ignore_case: where && view.ignore_case, ignore_case: (reading.search ?? view.exclude) && view.ignore_case, decimal_mark: where && view.decimal_mark,
   };
   const [from, to] = [view.from, view.to].map((time) => (time === undefined ? undefined : iso(time)));
   return { ...state, view, typed, reading, filter, range: { from, to, ...filter } };

@@ -92,10 +92,6 @@ export function statsPanel(topic, go) {
     let uncompared;
     for await (const page of rangePages(topic, { ...range, isolation_level: 'read_committed', decimal_mark: view.decimal_mark, stats: question }, signal, undefined)) {
       signal.throwIfAborted();
-      if (page.uncompared?.needs_decimal_mark) {
-        controls.decimal_mark.hidden = false;
-        throw new Error(`What ${quoted(page.uncompared.example.value)} in ${nameOf(page.uncompared.example.field)} means depends on the decimal mark. Choose one.`);
-      }
       for (const part of page.groups) {
         const key = JSON.stringify([part.time, part.group]);
         groups.set(key, merged(groups.get(key), part));
@@ -169,6 +165,7 @@ export function statsPanel(topic, go) {
         ask(scene, signal).catch((error) => {
           if (!signal.aborted) {
             loaded = '';
+            controls.decimal_mark.hidden &&= error.errorName !== 'DECIMAL_MARK_NEEDED';
             redraw(answer);
             say(error.message);
           }

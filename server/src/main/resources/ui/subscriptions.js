@@ -2,11 +2,12 @@
 
 import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user, withQuery } from './api.js';
 import { ask, requireSame, reportDone } from './dialog.js';
-import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, textInput, title } from './dom.js';
+import { button, card, checkbox, facts, field, h, link, numeric, options, PARTITION, redraw, table, textInput, title } from './dom.js';
 import { AGE_NOTE, count, fromInput, moment, number, roughDuration, sum, TIME_EXAMPLES, toInput, words, ZONE } from './format.js';
 import { Listing } from './listing.js';
 import { askForReset, seekEach } from './reset.js';
 import { hasServer, lacking, mayOnCluster, topicRights } from './rights.js';
+import { MARKS, notCompared } from './search.js';
 import { consumerFields } from './topics.js';
 
 const MAX_REPLAYED_NAME = 57;
@@ -191,6 +192,8 @@ function askToReplay(subscription, after) {
   const from = textInput({ required: true, value: toInput(Math.floor(Date.now() / 60_000 - 60) * 60_000) });
   const to = textInput({});
   const where = textInput({ placeholder: 'city=Oslo' });
+  const parse = textInput({ placeholder: '<_> took <ms> ms' });
+  const mark = h('select', {}, options(MARKS));
   const timeOf = (input) => {
     const time = fromInput(input.value);
     if (!Number.isFinite(time)) {
@@ -201,31 +204,31 @@ function askToReplay(subscription, after) {
   ask({
     title: `Replay records to ${subscription.subscription_name}?`,
     content: [h('p', {}, 'The function gets the records of this range again, each with the header tidemark-replay. The subscription itself does not move.'),
-      h('div', { class: 'pair' }, field('From', from, ZONE), field('To', to, 'optional')), field('Where', where, 'optional')],
+      h('div', { class: 'pair' }, field('From', from, ZONE), field('To', to, 'optional')), field('Where', where, 'optional'),
+      h('div', { class: 'pair' }, field('Format of lines', parse, 'optional'), field('Decimal mark', mark))],
     verb: 'Replay',
     change: async () => {
-      const body = { from: timeOf(from), ...(to.value.trim() && { to: timeOf(to) }), ...(where.value.trim() && { where: where.value.trim() }) };
-      const records = await countSelected(subscription.topic_name, body);
+      const body = {
+        from: timeOf(from), to: to.value.trim() ? timeOf(to) : undefined, where: where.value.trim() || undefined, parse: parse.value || undefined, decimal_mark: mark.value || undefined,
+      };
+      const { records, uncompared } = await countSelected(subscription.topic_name, body);
       await post(`${pathOf(subscription)}:replay`, body);
-      return `Replaying ${count(records, 'record')}${subscription.filters.length ? ', or those of them that pass the filters' : ''}.`;
+      return `Replaying ${count(records, 'record')}${notCompared(uncompared)}${subscription.filters.length ? ', or those of them that pass the filters' : ''}.`;
     },
     after,
   });
 }
 
-/** Fails where a replay would send nothing, or could not decide about a record. */
+/** Fails where a replay would send nothing, or would need a decimal mark. */
 async function countSelected(topic, selection) {
   let page;
   do {
     page = await get(withQuery(`${topicPath(topic)}/histogram`, { ...selection, buckets: 1, ...(page && { page_token: page.next_page_token }) }));
-    if (page.uncompared?.needs_decimal_mark) {
-      throw new Error(`Whether ${page.uncompared.example.value} matches depends on the decimal mark. Use "tidemark subscriptions replay --decimal-mark".`);
-    }
   } while (page.next_page_token);
   if (!page.data[0]?.at_most) {
     throw new Error('This selects no record.');
   }
-  return page.data[0].at_most;
+  return { records: page.data[0].at_most, uncompared: page.uncompared };
 }
 
 function askToRedrive(subscription, after) {

@@ -24,9 +24,9 @@ export class Timeline {
   /** What each of these three was asked for. */
   #asked = {};
 
-  /** @param showExample called with a value that the count could not compare, or with undefined */
-  constructor(topic, go, showExample) {
-    this.showExample = showExample;
+  /** @param search shows a value that the count could not compare, and asks for the decimal mark */
+  constructor(topic, go, search) {
+    this.search = search;
     this.topic = topic;
     this.go = go;
     this.view = {};
@@ -148,6 +148,7 @@ export class Timeline {
   }
 
   #failed(error) {
+    this.search.failed(error, 'timeline');
     this.legend.hidden = false;
     this.legendText.textContent = `The count has failed. ${error.message}`;
     this.further.hidden = error.status === 400;
@@ -284,7 +285,7 @@ export class Timeline {
     this.bars.classList.toggle('has-selection', hasTime(selection));
     const [caption, uncompared] = selection === this.view ? this.#describe() : [span(from, to)];
     redraw(this.caption, caption);
-    this.showExample(uncompared?.example);
+    this.search.showExample('timeline', uncompared?.example);
   }
 
   /** Returns the caption, which describes the records of the table, and what their count could not compare. */

@@ -48,7 +48,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
   });
   const stats = statsPanel(topic, go);
   const table = new RecordTable(topic, go, search, exports, stats);
-  const timeline = new Timeline(topic, go, (example) => search.showExample('timeline', example));
+  const timeline = new Timeline(topic, go, search);
   // All above the tabs has its final height at once. Otherwise they would move under the pointer.
   timeline.element.hidden = scene.partitions.every((partition) => offsetsIn(partition) === 0);
   search.hint.before(timeline.legend);

@@ -20,6 +20,9 @@ import { withinApi } from './times.js';
  * @property {string} [search] as the user has typed it
  * @property {boolean} [ignore_case]
  * @property {boolean} [only_text]
+ * @property {boolean} [regex] whether the whole search is a regular expression
+ * @property {string} [exclude]
+ * @property {string} [parse] a format of log lines
  * @property {string} [decimal_mark]
  * @property {number} [partition]
  * @property {number} [offset] where the table begins
@@ -79,6 +82,9 @@ const PARAMETERS = {
   search: TEXT,
   ignore_case: FLAG,
   only_text: FLAG,
+  regex: FLAG,
+  exclude: TEXT,
+  parse: TEXT,
   decimal_mark: oneOf('point', 'comma'),
   partition: NUMBER,
   offset: NUMBER,
@@ -93,7 +99,7 @@ const PARAMETERS = {
 };
 
 /** @type {Array<keyof View>} */
-const FILTER = ['search', 'ignore_case', 'only_text', 'decimal_mark', 'partition'];
+const FILTER = ['search', 'ignore_case', 'only_text', 'regex', 'exclude', 'parse', 'decimal_mark', 'partition'];
 /** @type {Array<keyof View>} */
 const SELECTION = [...FILTER, 'from', 'to', 'offset', 'live'];
 /** @type {Array<keyof View>} */
@@ -104,7 +110,7 @@ const LOOK = ['fields', 'open', 'stats', 'of', 'group_by', 'by'];
  *
  * @type {Array<[keyof View, Array<keyof View>]>}
  */
-const EXCLUSIONS = [['offset', ['from', 'to', 'search', 'order', 'live']], ['live', ['from', 'to', 'offset']]];
+const EXCLUSIONS = [['offset', ['from', 'to', 'search', 'exclude', 'order', 'live']], ['live', ['from', 'to', 'offset']]];
 
 const NAMES = /** @type {Array<keyof View>} */ (Object.keys(PARAMETERS));
 
@@ -137,6 +143,8 @@ export function changed(view, change) {
   const next = { ...view, ...change };
   NAMES.filter((name) => next[name] === false).forEach((name) => delete next[name]);
   next.search ||= undefined;
+  next.exclude ||= undefined;
+  next.parse ||= undefined;
   /** @type {(name: keyof View) => boolean} */
   const isSet = (name) => name in change && next[name] !== undefined;
   for (const [name, others] of EXCLUSIONS) {

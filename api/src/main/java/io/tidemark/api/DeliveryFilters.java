@@ -4,6 +4,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.api.search.Condition;
 import io.tidemark.api.search.EventFilter;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -13,9 +14,13 @@ import io.tidemark.range.Uncompared;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Makes the filters of subscriptions by Lambda's rules, and those of replays by the rules of reads. Thread-safe. */
 public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Compiler {
+    /** Marks the stored conditions of a replay in which a star is a wildcard. In those of release 0.12.0, it was not. */
+    public static final String WILDCARDS = "wildcards";
+
     @Override
     public ResultOrError<RecordFilter> compile(List<String> patterns) {
         return EventFilter.compiler(schemas).compile(patterns);
@@ -24,15 +29,30 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
     @Override
     public ResultOrError<RecordFilter> compile(String conditions) {
         try {
-            QueryParameters fields =
-                    QueryParameters.ofFields(JsonFieldReader.ofBody(conditions, RouteTable.RANGE_PARAMETERS)
-                            .texts("", "filters"));
-            return ResultOrError.of(RangeFilters.of(PatternFilter.withoutWhere(fields), schemas)
+            List<String> known = Stream.concat(RouteTable.RANGE_PARAMETERS.stream(), Stream.of(WILDCARDS))
+                    .toList();
+            QueryParameters fields = QueryParameters.ofFields(
+                    JsonFieldReader.ofBody(conditions, known).texts("", "filters", "parse"));
+            QueryParameters compiled = PatternFilter.withoutWhere(fields);
+            if (!fields.flag(WILDCARDS) && hasWildcard(fields)) {
+                throw fields.invalid(
+                        "where",
+                        "has a * that was no wildcard when this replay was started."
+                                + " Delete the replay, and start it again with the value in double quotes");
+            }
+            return ResultOrError.of(RangeFilters.of(compiled, schemas)
                     .<RecordFilter>map(read -> delivered -> test(read, delivered.record()))
                     .orElse(RecordFilter.ALL));
         } catch (HttpErrorException e) {
             return ResultOrError.failure(KafkaError.INVALID_REQUEST, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static boolean hasWildcard(QueryParameters fields) {
+        return fields.texts("where").stream()
+                .flatMap(text -> Condition.parse(text).alternatives().stream())
+                .flatMap(List::stream)
+                .anyMatch(Condition::hasWildcard);
     }
 
     private static Verdict test(io.tidemark.range.RecordFilter read, StoredRecord record) {
@@ -47,7 +67,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                     throw new RecordFilter.UndecidedException("the decimal mark decides about the record at offset "
                             + record.offset() + ". Delete the replay, and start it with decimal_mark");
                 }
-                yield Verdict.PASSED_OVER;
+                yield Verdict.UNCOMPARED;
             }
         };
     }

@@ -222,10 +222,12 @@ final class FetchRoutes {
         if (request.answerType() == MediaType.OCTETS && isForJson) {
             throw HttpErrorException.badRequest("key_format, value_format and limit are only for JSON answers.");
         }
-        if (request.answerType() != MediaType.JSON
-                && request.query().text("search").isPresent()) {
-            throw request.query()
-                    .invalid("search", "is only for JSON answers here. The route of the topic has it for all");
+        for (String name : RecordSearch.PARAMETERS) {
+            if (request.answerType() != MediaType.JSON
+                    && request.query().text(name).isPresent()) {
+                throw request.query()
+                        .invalid(name, "is only for JSON answers here. The route of the topic has it for all");
+            }
         }
         return form;
     }

@@ -1,14 +1,15 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.search.Condition;
 import io.tidemark.api.search.DecimalMark;
 import io.tidemark.api.search.EventFilter;
 import io.tidemark.api.search.Where;
+import io.tidemark.common.ErrorName;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.range.Uncompared;
 import io.tidemark.record.StoredRecord;
@@ -16,26 +17,26 @@ import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Selects the records of one page by the parameter {@code filters}, which has the patterns of subscriptions. Thread-safe. */
 final class PatternFilter implements RecordFilter {
     private final String id;
     private final EventFilter.RecordTest patterns;
 
-    private PatternFilter(List<String> patterns, DecimalMark mark, SchemaLookup schemas) {
-        this.id = "FILTERS " + patterns + (mark == DecimalMark.UNNAMED ? "" : " " + mark);
-        this.patterns = HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns, mark, schemas));
+    private PatternFilter(List<String> patterns, DecimalMark mark, LogFormats formats, SchemaLookup schemas) {
+        this.id = "FILTERS " + patterns + (mark == DecimalMark.UNNAMED ? "" : " " + mark) + formats.id();
+        this.patterns = HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns, mark, formats, schemas));
     }
 
     /** Returns empty without a pattern. */
     static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
         DecimalMark mark = mark(parameters);
+        LogFormats formats = formats(parameters);
         ArrayNode list = patterns(parameters);
         return list.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new PatternFilter(
-                        list.valueStream().map(StrictJsonMapper::text).toList(), mark, schemas));
+                        list.valueStream().map(StrictJsonMapper::text).toList(), mark, formats, schemas));
     }
 
     /** Returns the parameters with {@code key} and {@code filters} in the place of {@code where}. */
@@ -50,7 +51,7 @@ final class PatternFilter implements RecordFilter {
         }
         try {
             Where where = new Where(
-                    texts(typed.get()).map(Condition::parse).toList(),
+                    parameters.texts("where").stream().map(Condition::parse).toList(),
                     ignoresCase,
                     parameters.formText("key"),
                     patterns(parameters));
@@ -58,16 +59,16 @@ final class PatternFilter implements RecordFilter {
             QueryParameters filtered = parameters.with("filters", StrictJsonMapper.text(where.patterns()));
             return where.key().map(key -> filtered.with("key", key)).orElse(filtered);
         } catch (IllegalArgumentException e) {
-            throw parameters.invalid("where", "is wrong: " + e.getMessage());
+            throw parameters.invalid("where", "is wrong: " + e.getMessage()).named(ErrorName.INVALID_CONDITION);
         }
     }
 
-    private static Stream<String> texts(String where) {
-        return StrictJsonMapper.isJson(where, 0)
-                        && StrictJsonMapper.read(where) instanceof ArrayNode list
-                        && !list.isEmpty()
-                ? list.valueStream().map(JsonNode::asText)
-                : Stream.of(where);
+    static LogFormats formats(QueryParameters parameters) {
+        try {
+            return LogFormats.of(parameters.texts("parse"));
+        } catch (IllegalArgumentException e) {
+            throw parameters.invalid("parse", "is wrong: " + e.getMessage());
+        }
     }
 
     static DecimalMark mark(QueryParameters parameters) {

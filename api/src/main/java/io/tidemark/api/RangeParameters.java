@@ -42,7 +42,7 @@ final class RangeParameters {
     /** An empty key is a key. To take it for none would answer with the records of all keys. */
     static QueryParameters filled(QueryParameters parameters) {
         // An unset variable must not select all records. A token says what its read selects.
-        for (String name : List.of("search", "contains", "where", "filters")) {
+        for (String name : List.of("search", "regex", "exclude", "contains", "where", "filters")) {
             if (parameters.text(name).equals(Optional.of(""))
                     && parameters.text("page_token").orElse("").isEmpty()) {
                 throw parameters.invalid(name, "is empty. To read without it, leave it out");

@@ -88,6 +88,12 @@ final class StatsRoute {
         long maxBytes = Math.min(
                 MAX_GROUPS_BYTES,
                 parameters.number("max_bytes", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE));
-        return new Summary(stats, units, PatternFilter.mark(parameters), maxBytes, new RecordDecoder(schemas));
+        return new Summary(
+                stats,
+                units,
+                PatternFilter.mark(parameters),
+                PatternFilter.formats(parameters),
+                maxBytes,
+                new RecordDecoder(schemas));
     }
 }

@@ -63,7 +63,7 @@ final class TimeRangeRoutes {
 
     private static QueryParameters parametersInBody(ApiRequest request) {
         JsonFieldReader body = JsonFieldReader.ofBody(request.text(), RouteTable.RANGE_PARAMETERS);
-        return QueryParameters.ofFields(body.texts("partition", "where", "filters", "stats"));
+        return QueryParameters.ofFields(body.texts("partition", "where", "filters", "parse", "exclude", "stats"));
     }
 
     private ApiReply read(ApiRequest request, QueryParameters parameters) {

@@ -15,6 +15,10 @@ public enum ErrorName {
     /** A change can delete data or move keys, and the request's list {@code allow} does not agree to that. */
     CONSENT_NEEDED,
     COMPACTED_TOPIC_HAS_RECORDS,
+    /** A string such as "1,200" is another number with each decimal mark, and the request names none. */
+    DECIMAL_MARK_NEEDED,
+    /** The parameter {@code where} cannot be read, or has two readings. */
+    INVALID_CONDITION,
     /** A page token is damaged, or does not fit the topic, the query or the log. The read must begin again. */
     PAGE_TOKEN_REFUSED
 }

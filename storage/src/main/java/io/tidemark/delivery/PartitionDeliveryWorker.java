@@ -427,7 +427,8 @@ record PartitionDeliveryWorker(
          * One that finds the cursor changed stops, because whoever has changed it goes on, or starts a new run.
          */
         private Optional<SubscriptionCursor> passOver(SubscriptionCursor cursor, RecordsToDeliver next) {
-            SubscriptionCursor moved = rules.passOver(cursor, next.end()).with(Optional.empty());
+            SubscriptionCursor moved =
+                    next.counted(cursor, rules.passOver(cursor, next.end())).with(Optional.empty());
             return replace(cursor, moved)
                     .filter(current -> isHolder(current) || current.equals(moved.withRevision(current.revision())));
         }
@@ -486,7 +487,7 @@ record PartitionDeliveryWorker(
 
         /** Takes the lease, and then calls the function, or first waits for more records. */
         private Optional<SubscriptionCursor> send(SubscriptionCursor cursor, RecordsToDeliver next, boolean waits) {
-            SubscriptionCursor leased = rules.passOver(cursor, next.start());
+            SubscriptionCursor leased = next.counted(cursor, rules.passOver(cursor, next.start()));
             if (!isLeasedForACall(cursor) || (waits && !leased.equals(cursor))) {
                 Optional<SubscriptionCursor> taken = replace(cursor, leased.with(newLease()));
                 if (!isOwnWrite(taken)) {
@@ -510,7 +511,7 @@ record PartitionDeliveryWorker(
             if (answer instanceof Answer.Unavailable && answer.mayRun()) {
                 // The lease stays until it expires, so that a pause waits for this call.
                 idleLeaseEnd = Instant.EPOCH;
-                replace(leased, decision.cursor());
+                replace(leased, next.counted(leased, decision.cursor()));
                 return Optional.empty();
             }
             return store(leased, next, decision);
@@ -518,7 +519,7 @@ record PartitionDeliveryWorker(
 
         private Optional<SubscriptionCursor> store(
                 SubscriptionCursor leased, RecordsToDeliver sent, Decision decision) {
-            SubscriptionCursor after = decision.cursor();
+            SubscriptionCursor after = sent.counted(leased, decision.cursor());
             if (decision.deadLetter().isPresent()) {
                 ResultOrError<?> stored = deadLetters.append(
                         subscription.deadLetters().orElseThrow(),

@@ -12,6 +12,8 @@ public interface RecordFilter {
     enum Verdict {
         MATCHES,
         PASSED_OVER,
+        /** Left out too, but only because a value cannot be parsed or compared. A replay counts such records. */
+        UNCOMPARED,
         /** The test would take too long. The record is treated like one that is too large for an event. */
         TOO_COSTLY
     }

@@ -29,13 +29,18 @@ import java.util.function.UnaryOperator;
  * @param room how many more records the call could take
  * @param isTooLarge true if the only record is too large for the function or the filter. If it is also too large to
  *     copy, it has no key and value, and one header that says so.
+ * @param uncompared the offsets of the records that are left out as {@link Verdict#UNCOMPARED}
  */
-record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, int room, boolean isTooLarge) {
+record RecordsToDeliver(
+        List<DeliveredRecord> records, long end, long stable, int room, boolean isTooLarge, List<Long> uncompared) {
     /** Bytes of the function's JSON payload that are reserved for everything except the records. */
     private static final int ENVELOPE_BYTES = 1_000;
 
+    private static final long OFFSET_BYTES = 32;
+
     RecordsToDeliver {
         records = List.copyOf(records);
+        uncompared = List.copyOf(uncompared);
     }
 
     /**
@@ -73,7 +78,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         }
         long end = Math.min(stable, collector.cutAt.orElse(fetched.end()));
         int room = collector.cutAt.isPresent() ? 0 : limit - collector.records.size();
-        return new RecordsToDeliver(collector.records, end, stable, room, collector.isTooLarge);
+        return new RecordsToDeliver(collector.records, end, stable, room, collector.isTooLarge, collector.uncompared);
     }
 
     /** Returns the first offset that needs a call, or {@link #end}. */
@@ -81,9 +86,17 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         return records.isEmpty() ? end : records.get(0).record().offset();
     }
 
+    /** Returns the later cursor, with the uncompared records that it has passed since the earlier one in its totals. */
+    SubscriptionCursor counted(SubscriptionCursor before, SubscriptionCursor after) {
+        long passed = uncompared.stream()
+                .filter(offset -> offset >= before.next() && offset < after.next())
+                .count();
+        return after.with(after.totals().plusUncompared(passed));
+    }
+
     /** Returns about how much memory the records need. */
     long sizeBytes() {
-        return records.stream().mapToLong(DeliveredRecord::maxJsonBytes).sum();
+        return records.stream().mapToLong(DeliveredRecord::maxJsonBytes).sum() + OFFSET_BYTES * uncompared.size();
     }
 
     /** Collects records until the invocation payload is full. */
@@ -98,6 +111,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         private final long next;
         private final int limit;
         private final List<DeliveredRecord> records = new ArrayList<>();
+        private final List<Long> uncompared = new ArrayList<>();
         private final WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         private Optional<StoredBatch> batch = Optional.empty();
         private long sizeBytes = ENVELOPE_BYTES;
@@ -126,7 +140,8 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
 
         void beginWith(RecordsToDeliver selected) {
             records.addAll(selected.records());
-            sizeBytes += selected.sizeBytes();
+            uncompared.addAll(selected.uncompared());
+            selected.records().forEach(record -> sizeBytes += record.maxJsonBytes());
         }
 
         void read(StoredBatch current) {
@@ -144,7 +159,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
                 return goOnAfter(record);
             }
             DeliveredRecord decoded = decoder.apply(stored);
-            Verdict verdict = filter.test(decoded);
+            Verdict verdict = test(decoded);
             if (verdict == Verdict.PASSED_OVER) {
                 return goOnAfter(record);
             }
@@ -162,6 +177,16 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             memory.growTo(sizeBytes);
             records.add(delivered);
             return goOnAfter(record);
+        }
+
+        /** Notes an uncompared record, and then treats it like any other that does not match. */
+        private Verdict test(DeliveredRecord record) {
+            Verdict verdict = filter.test(record);
+            if (verdict != Verdict.UNCOMPARED) {
+                return verdict;
+            }
+            uncompared.add(record.record().offset());
+            return Verdict.PASSED_OVER;
         }
 
         private boolean goOnAfter(StoredRecord record) {
@@ -194,7 +219,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             if (hasNoContent && !(replay.isPresent() && isLeftOut.test(tooLarge, stored))) {
                 return takeTooLarge(delivered(DeadLetterTopics.withoutContent(tooLarge)));
             }
-            return (isLeftOut.test(tooLarge, stored) || filter.test(stored) == Verdict.PASSED_OVER)
+            return (isLeftOut.test(tooLarge, stored) || test(stored) == Verdict.PASSED_OVER)
                     ? cut(tooLarge.offset() + 1)
                     : takeTooLarge(stored);
         }

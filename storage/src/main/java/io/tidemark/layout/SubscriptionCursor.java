@@ -53,6 +53,7 @@ public record SubscriptionCursor(
     private static final String SKIPPED = "skipped";
     private static final String DEAD = "dead";
     private static final String HANDLED = "handled";
+    private static final String UNCOMPARED = "uncompared";
     private static final String UNTIL = "until";
 
     /** The delivery state. Stored as the constant's name in lower case. */
@@ -102,14 +103,19 @@ public record SubscriptionCursor(
      * @param skipped number of offsets that were deleted before they were delivered
      * @param deadLetters number of records sent to the dead-letter topic
      * @param handled number of records that the function has handled; only a replay counts them
+     * @param uncompared number of records that a replay has left out because its conditions could not read them
      */
-    public record Totals(long skipped, long deadLetters, long handled) {
+    public record Totals(long skipped, long deadLetters, long handled, long uncompared) {
         public Totals(long skipped, long deadLetters) {
-            this(skipped, deadLetters, 0);
+            this(skipped, deadLetters, 0, 0);
         }
 
         public Totals plus(long moreSkipped, long moreLetters, long moreHandled) {
-            return new Totals(skipped + moreSkipped, deadLetters + moreLetters, handled + moreHandled);
+            return new Totals(skipped + moreSkipped, deadLetters + moreLetters, handled + moreHandled, uncompared);
+        }
+
+        public Totals plusUncompared(long more) {
+            return new Totals(skipped, deadLetters, handled, uncompared + more);
         }
     }
 
@@ -230,6 +236,9 @@ public record SubscriptionCursor(
         lease.ifPresent(held -> item.set(HOLDER, ItemValue.of(held.holder()))
                 .set(LEASE_END, ItemValue.of(held.end().toEpochMilli())));
         until.ifPresent(offset -> item.set(UNTIL, ItemValue.of(offset)));
+        if (totals.uncompared() > 0) {
+            item.set(UNCOMPARED, ItemValue.of(totals.uncompared()));
+        }
         return (totals.handled() == 0 ? item : item.set(HANDLED, ItemValue.of(totals.handled()))).build();
     }
 
@@ -250,7 +259,8 @@ public record SubscriptionCursor(
                 new Totals(
                         attributes.number(SKIPPED),
                         attributes.number(DEAD),
-                        item.attribute(HANDLED).isPresent() ? attributes.number(HANDLED) : 0),
+                        item.attribute(HANDLED).isPresent() ? attributes.number(HANDLED) : 0,
+                        item.attribute(UNCOMPARED).isPresent() ? attributes.number(UNCOMPARED) : 0),
                 item.attribute(UNTIL).map(present -> attributes.number(UNTIL)),
                 attributes.number(REVISION));
     }

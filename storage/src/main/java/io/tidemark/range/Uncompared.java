@@ -1,8 +1,9 @@
 package io.tidemark.range;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The records that a search has left out only because its filter could not compare one of their values. */
+/** The records that a search has left out only because its filter could not read or compare a value. */
 public record Uncompared(long count, Optional<Example> example) {
     public static final Uncompared NONE = new Uncompared(0, Optional.empty());
 
@@ -15,7 +16,10 @@ public record Uncompared(long count, Optional<Example> example) {
         /** What a filter expects if the decimal mark would decide, and the reader has named none. */
         public static final String DECIMAL_MARK = "decimal mark";
 
-        static final int MAX_CHARS = 60;
+        /** What a filter expects if no format fits a text that may have the field. */
+        public static final String FIELDS = "fields";
+
+        public static final int MAX_CHARS = 60;
 
         public Example {
             field = cut(field);
@@ -27,18 +31,32 @@ public record Uncompared(long count, Optional<Example> example) {
             return expected.equals(DECIMAL_MARK);
         }
 
+        public boolean isUnparsed() {
+            return expected.equals(FIELDS);
+        }
+
+        /** Returns the later example if it asks more of the user, and otherwise this one. */
+        public Example or(Example later) {
+            return later.urgency() > urgency() ? later : this;
+        }
+
+        private int urgency() {
+            return switch (expected) {
+                case DECIMAL_MARK -> 2;
+                case FIELDS -> 1;
+                default -> 0;
+            };
+        }
+
         private static String cut(String text) {
             return text.length() <= MAX_CHARS ? text : text.substring(0, text.offsetByCodePoints(MAX_CHARS, -1)) + "…";
         }
     }
 
-    public boolean needsDecimalMark() {
-        return example.filter(Example::needsDecimalMark).isPresent();
-    }
-
-    /** Returns the sum, with the first example that needs a decimal mark, or else the first of all. */
+    /** Returns the sum, with the first of the most urgent examples. */
     public Uncompared plus(Uncompared later) {
-        boolean isKept = needsDecimalMark() || (example.isPresent() && !later.needsDecimalMark());
-        return new Uncompared(count + later.count, isKept ? example : later.example);
+        return new Uncompared(
+                count + later.count,
+                Stream.concat(example.stream(), later.example.stream()).reduce(Example::or));
     }
 }

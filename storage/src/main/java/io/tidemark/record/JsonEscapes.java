@@ -46,6 +46,12 @@ public final class JsonEscapes {
         return quote >= 0 && WorkMemory.PROCESS.call(data.size(), () -> test.test(resolved(data, quote)));
     }
 
+    /** Returns the content of a string in double quotes. An escape that JSON lacks stays as it is. */
+    public static Bytes unquote(Bytes quoted) {
+        Bytes plain = mayBeIn(quoted) ? resolved(quoted, 0) : quoted;
+        return plain.slice(1, plain.size() - 2);
+    }
+
     private static Bytes resolved(Bytes data, int from) {
         ByteBuffer plain = ByteBuffer.allocate(data.size());
         for (int i = 0; i < data.size(); ) {

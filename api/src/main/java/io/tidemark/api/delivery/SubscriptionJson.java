@@ -3,6 +3,7 @@ package io.tidemark.api.delivery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
@@ -20,10 +21,12 @@ import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Reads and writes the JSON of subscriptions. */
 public record SubscriptionJson(String clusterId, boolean showsSecrets) {
@@ -74,8 +77,8 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 json,
-                List.of("from", "to", "key", "where", "where_ignore_case", "filters", "decimal_mark"));
-        QueryParameters fields = QueryParameters.ofFields(body.texts("", "filters"));
+                List.of("from", "to", "key", "where", "where_ignore_case", "filters", "decimal_mark", "parse"));
+        QueryParameters fields = QueryParameters.ofFields(body.texts("", "filters", "parse"));
         long fromMs = TimestampParser.required(fields, "from");
         long toMs = TimestampParser.optional(fields, "to").orElse(NO_END_MS);
         if (toMs <= fromMs) {
@@ -84,7 +87,10 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         if (text.length() > MAX_REPLAY_CHARS) {
             throw HttpErrorException.badRequest("The body has more than " + MAX_REPLAY_CHARS + " characters.");
         }
-        JsonNode conditions = ((ObjectNode) json).remove(List.of("from", "to"));
+        ObjectNode conditions = ((ObjectNode) json).remove(List.of("from", "to"));
+        if (fields.text("where").orElse("").contains("*")) {
+            conditions.put(DeliveryFilters.WILDCARDS, true);
+        }
         return new Replay.Selection(fromMs, toMs, conditions.isEmpty() ? "" : pattern(body, conditions));
     }
 
@@ -152,12 +158,8 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                                 "subscription_name",
                                 Replay.ownerOf(subscription.name()).value())
                         .put("mark", replay.mark())
-                        .put(
-                                "handled",
-                                status.partitions().stream()
-                                        .mapToLong(
-                                                each -> each.cursor().totals().handled())
-                                        .sum())
+                        .put("handled", total(status, Totals::handled))
+                        .put("uncompared", total(status, Totals::uncompared))
                         .put("from", replay.selection().fromMs())
                         .put(
                                 "to",
@@ -172,6 +174,13 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         ArrayNode partitions = json.putArray("partitions");
         status.partitions().forEach(progress -> put(partitions.addObject(), progress, status.isDone()));
         return json;
+    }
+
+    private static long total(SubscriptionStatus status, ToLongFunction<Totals> counter) {
+        return status.partitions().stream()
+                .map(each -> each.cursor().totals())
+                .mapToLong(counter)
+                .sum();
     }
 
     private String reason(SubscriptionStatus status) {

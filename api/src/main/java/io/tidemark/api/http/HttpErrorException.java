@@ -37,6 +37,18 @@ public final class HttpErrorException extends RuntimeException {
                 Map.of("error_name", ErrorName.UNKNOWN_FIELD.name(), "field", field));
     }
 
+    /** Returns the same error with an {@code error_name}. */
+    public HttpErrorException named(ErrorName name) {
+        return badRequest(problem.message(), Map.of("error_name", name.name()));
+    }
+
+    public static HttpErrorException decimalMarkNeeded(String field, String value) {
+        return badRequest(
+                "What \"" + value + "\" in " + field + " means depends on the decimal mark."
+                        + " Set decimal_mark to point for numbers such as 1,200.5, or to comma for 1.200,5.",
+                Map.of("error_name", ErrorName.DECIMAL_MARK_NEEDED.name(), "field", field, "value", value));
+    }
+
     public HttpError problem() {
         return problem;
     }

@@ -1,5 +1,7 @@
 package io.tidemark.api.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.api.route.PercentEncoding;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,6 +114,19 @@ public final class QueryParameters {
     /** Returns a value as forms encode it: a bare {@code +} is a space, and only {@code %2B} is a plus. */
     public Optional<String> formText(String name) {
         return withSpaces(name).or(() -> text(name));
+    }
+
+    /** Returns the strings of a value that is a JSON array of strings. Any other {@link #formText} is the only string. */
+    public List<String> texts(String name) {
+        Optional<String> text = formText(name);
+        if (text.isPresent()
+                && StrictJsonMapper.isJson(text.get(), 0)
+                && StrictJsonMapper.read(text.get()) instanceof ArrayNode list
+                && !list.isEmpty()
+                && list.valueStream().allMatch(JsonNode::isTextual)) {
+            return list.valueStream().map(JsonNode::asText).toList();
+        }
+        return text.stream().toList();
     }
 
     /** Returns the {@link #formText} if it differs from the {@link #text}. A search looks for both. */

@@ -3,8 +3,10 @@ package io.tidemark.api.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.search.Condition;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.range.HeldBack;
@@ -153,15 +155,18 @@ public final class RangePageJson {
         }
     }
 
+    /** @throws HttpErrorException 400 if a record needs a decimal mark. No response may leave such a record out. */
     public static ObjectNode uncompared(Uncompared records) {
         ObjectNode json = StrictJsonMapper.object().put("count", records.count());
-        records.example()
-                .ifPresent(example -> json.putObject("example")
-                        .put("field", example.field())
-                        .put("value", example.value())
-                        .put("expected", example.needsDecimalMark() ? "number" : example.expected()));
-        if (records.needsDecimalMark()) {
-            json.put("needs_decimal_mark", true);
+        if (records.example().isPresent()) {
+            Uncompared.Example example = records.example().get();
+            if (example.needsDecimalMark()) {
+                throw HttpErrorException.decimalMarkNeeded(Condition.nameOf(example.field()), example.value());
+            }
+            json.putObject("example")
+                    .put("field", example.field())
+                    .put("value", example.value())
+                    .put("expected", example.expected());
         }
         return json;
     }

@@ -30,6 +30,12 @@ public final class SearchText {
                 .map(other -> finder(other, ignoresCase));
     }
 
+    SearchText(SearchRegex regex) {
+        this.isBase64 = false;
+        this.plain = regex;
+        this.unindented = Optional.empty();
+    }
+
     private static Predicate<Bytes> finder(String text, boolean ignoresCase) {
         Bytes bytes = Bytes.utf8(text);
         return ignoresCase ? new CaselessText(bytes)::occursIn : new TwoWaySearch(bytes);

@@ -5,8 +5,10 @@ import io.tidemark.range.Uncompared;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +36,8 @@ public final class Comparison {
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?");
     private static final Pattern YEAR = Pattern.compile("\\d{4}");
     private static final Pattern MONTH = Pattern.compile("\\d{4}-\\d\\d");
+    private static final Pattern SPAN = Pattern.compile("\\d{4}(?:-\\d\\d){0,2}");
+    private static final List<ChronoUnit> SPAN_UNITS = List.of(ChronoUnit.YEARS, ChronoUnit.MONTHS, ChronoUnit.DAYS);
     private static final Pattern MOMENT =
             Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[T ](" + CLOCK + ") ?(Z|[-+]\\d\\d(?::?\\d\\d)?)?)?");
 
@@ -41,8 +45,13 @@ public final class Comparison {
     private final JsonNode operand;
     private final Optional<Quantity> bound;
 
-    /** What the operand means in an order of times. There, 2022 and 2022-05 are their first moment. */
+    /** What the operand means for a time. For a year, a month or a date, this is its first moment. */
     private final Optional<Quantity> timeBound;
+
+    /** The first moment after the year, month or date that the operand names. All moments before it equal the operand. */
+    private final Optional<Quantity> spanEnd;
+
+    private final Optional<Glob> glob;
 
     private enum Kind {
         NUMBER,
@@ -61,6 +70,19 @@ public final class Comparison {
         this.bound = operand.isTextual() ? time(operand.asText()) : quantity(operand.asText(), DecimalMark.UNNAMED);
         this.timeBound =
                 timeOrMonth(operand.asText() + (YEAR.matcher(operand.asText()).matches() ? "-01" : ""));
+        this.spanEnd = timeBound.flatMap(start -> endOfSpan(start, operand.asText()));
+        this.glob = Glob.of(operand);
+    }
+
+    private static Optional<Quantity> endOfSpan(Quantity start, String text) {
+        if (!SPAN.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        ChronoUnit unit = SPAN_UNITS.get(text.split("-", -1).length - 1);
+        long end = LocalDateTime.ofEpochSecond(start.amount().longValue(), 0, ZoneOffset.UTC)
+                .plus(1, unit)
+                .toEpochSecond(ZoneOffset.UTC);
+        return Optional.of(new Quantity(Kind.MOMENT, BigDecimal.valueOf(end)));
     }
 
     /** @throws IllegalArgumentException unless the list has pairs of an operator and a value */
@@ -69,7 +91,8 @@ public final class Comparison {
         for (int i = 0; i == 0 || i < pairs.size(); i += 2) {
             String operator = pairs.path(i).asText();
             JsonNode operand = pairs.path(i + 1);
-            if (!OPERATORS.contains(operator) || !operand.isValueNode() || pairs.size() > 4) {
+            boolean isOperand = operand.isValueNode() || Glob.of(operand).isPresent();
+            if (!OPERATORS.contains(operator) || !isOperand || pairs.size() > 4) {
                 throw new IllegalArgumentException(
                         NAME + " needs one or two pairs of an operator and a value, such as [\">\",10]");
             }
@@ -113,6 +136,10 @@ public final class Comparison {
         if (isEmptyCell || spellings.get(0).equals("null")) {
             return FilterResult.of(operator.equals("=") && operand.isNull());
         }
+        if (glob.isPresent()) {
+            boolean isMatched = spellings.stream().map(Comparison::unquoted).anyMatch(glob.get()::matches);
+            return FilterResult.of(isMatched == operator.equals("="));
+        }
         boolean isOrdering = !operator.equals("=") && !operator.equals("!=");
         boolean isRead = false;
         for (String spelling : spellings) {
@@ -126,11 +153,11 @@ public final class Comparison {
             isRead |= order.isPresent();
         }
         // A number is taken as a year only if the value has no spelling as a number.
-        if (isOrdering && !isRead && timeBound.isPresent()) {
+        if (!isRead && (isOrdering ? timeBound.isPresent() : isYearOrMonth())) {
             for (String spelling : spellings) {
                 Optional<Integer> order = order(timeBound, timeOrMonth(unquoted(spelling)));
-                if (allows(order)) {
-                    return FilterResult.YES;
+                if (isOrdering ? allows(order) : order.equals(Optional.of(0))) {
+                    return FilterResult.of(!operator.equals("!="));
                 }
                 isRead |= order.isPresent();
             }
@@ -141,6 +168,12 @@ public final class Comparison {
         return needsReading && !isRead && !shown.isBlank()
                 ? FilterResult.of(new Uncompared.Example(field, shown, operand.isNumber() ? "number" : "time"))
                 : FilterResult.of(operator.equals("!="));
+    }
+
+    /** The string "2022" is equal only to itself. */
+    private boolean isYearOrMonth() {
+        return spanEnd.isPresent()
+                && (operand.isNumber() || MONTH.matcher(operand.asText()).matches());
     }
 
     /** The airport 0E8 is no number, and neither is 1e3 if a schema calls it a text. */
@@ -166,12 +199,19 @@ public final class Comparison {
         return !isCode && order.equals(Optional.of(0));
     }
 
-    private static Optional<Integer> order(Optional<Quantity> bound, Optional<Quantity> found) {
-        return bound.isPresent()
-                        && found.isPresent()
-                        && found.get().kind() == bound.get().kind()
-                ? Optional.of(found.get().amount().compareTo(bound.get().amount()))
-                : Optional.empty();
+    /** Returns whether a value lies below, at or above a bound, as -1, 0 or 1. Returns empty for another kind. */
+    private Optional<Integer> order(Optional<Quantity> start, Optional<Quantity> found) {
+        if (start.isEmpty()
+                || found.isEmpty()
+                || found.get().kind() != start.get().kind()) {
+            return Optional.empty();
+        }
+        int order = found.get().amount().compareTo(start.get().amount());
+        boolean isInSpan = order > 0
+                && found.get().kind() == Kind.MOMENT
+                && spanEnd.isPresent()
+                && found.get().amount().compareTo(spanEnd.get().amount()) < 0;
+        return Optional.of(isInSpan ? 0 : order);
     }
 
     static String unquoted(String spelling) {

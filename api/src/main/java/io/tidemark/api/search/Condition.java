@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -29,10 +30,18 @@ public record Condition(String path, String operator, String typed) {
             "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s++(?="
                     + NEXT + ")|\\s*\\z)",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
-    /** A value in other quotes, with the rest of an operator, or with a second condition. Such a text needs double quotes. After a question mark, an ampersand belongs to a URL. */
+    /** A value in other quotes, with the rest of an operator, or with a second condition. It needs double quotes. */
     private static final Pattern LOOKS_LIKE_SYNTAX = Pattern.compile(
             "['‘“`].*['’”`]|[=<>!~\"].*|.*(?:&&|\\|\\|).*|(?>.*?[\\s,;|]|[^?&]*&).*[=<>].*", Pattern.DOTALL);
 
+    /** The query of a URL, and the parameters of a media type. Their "=" begins no second condition. */
+    private static final Pattern QUERY = Pattern.compile("\\?[^\\s=?]++=(?:(?!&&|\\|\\|)\\S)*+");
+
+    private static final Pattern MEDIA_PARAMETER =
+            Pattern.compile("(?i); ?(?:charset|boundary|version|profile|codecs|encoding|q|v)=[^\\s,;&|]++");
+    private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w*]++/[\\w.+*-]++ ?[;,]");
+
+    private static final Pattern AND_OR = Pattern.compile("(?i)(?<=\\S)\\s++(and|or)\\s++");
     private static final Pattern INDEX = Pattern.compile("\\[(\\d*|\\*)]");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -92,16 +101,33 @@ public record Condition(String path, String operator, String typed) {
                                     ? ". Each condition needs its field, and a name with \"and\" or \"or\" needs double quotes"
                                     : ". Write a number as 1200.5, and a date as 2026-05-20"));
         }
-        if (condition.text().equals(condition.typed())
-                && LOOKS_LIKE_SYNTAX.matcher(condition.typed()).matches()) {
-            throw new IllegalArgumentException("is unclear: for " + condition.path() + ", the value is "
-                    + condition.typed()
-                    + ". Write \"and\" or \"or\" between conditions, one of = != < <= > >= in each, and only double quotes"
-                    + " around a value. If you mean this text, write "
-                    + condition.with(
-                            operator, TextNode.valueOf(condition.typed()).toString()));
+        if (!condition.isQuoted()) {
+            condition.requireOneReading(/* isLast= */ typed.group(4) == null);
         }
         return condition;
+    }
+
+    private void requireOneReading(boolean isLast) {
+        String literal = with(operator, TextNode.valueOf(typed).toString());
+        String rest = QUERY.matcher(typed).replaceAll("?");
+        if (MEDIA_TYPE.matcher(rest).lookingAt()) {
+            rest = MEDIA_PARAMETER.matcher(rest).replaceAll("");
+        }
+        if (LOOKS_LIKE_SYNTAX.matcher(rest).matches()) {
+            throw new IllegalArgumentException("is unclear: for " + path + ", the value is " + typed
+                    + ". Write \"and\" or \"or\" between conditions, one of = != < <= > >= in each, and only double quotes"
+                    + " around a value. If you mean this text, write " + literal);
+        }
+        Matcher joint = AND_OR.matcher(typed);
+        if (joint.find()) {
+            // "Not Oslo or Bergen" means neither of them.
+            String each = joint.replaceAll(word -> Matcher.quoteReplacement(
+                    " " + (operator.equals("!=") ? "and" : word.group(1)) + " " + with(operator, "")));
+            throw new IllegalArgumentException(with(operator, typed) + " has two readings. For several values, "
+                    + (isKey() ? "read once for each key" : "write " + with(operator, each))
+                    + ". For one value, write " + literal
+                    + (isLast ? "" : ". A name with \"and\" or \"or\" needs double quotes too"));
+        }
     }
 
     public static String textOf(String typed) {
@@ -115,8 +141,18 @@ public record Condition(String path, String operator, String typed) {
         return textOf(typed);
     }
 
+    private boolean isQuoted() {
+        return !text().equals(typed);
+    }
+
+    /** In double quotes, a star is only a star. */
+    public boolean hasWildcard() {
+        return typed.contains("*") && !isQuoted();
+    }
+
+    /** Returns whether this asks for one key. */
     public boolean isKey() {
-        return path.equals("key") && operator.equals("=");
+        return path.equals("key") && operator.equals("=") && !hasWildcard();
     }
 
     /** The filters have no operator for {@code !=} in any case, and a key is found by its bytes. */
@@ -148,7 +184,7 @@ public record Condition(String path, String operator, String typed) {
 
     /** Returns whether this asks for a text that has only one spelling, unlike a number or a time. */
     public boolean equalsText() {
-        return operator.equals("=") && value().isTextual() && !Comparison.isTime(value().asText());
+        return operator.equals("=") && value().isTextual() && !hasWildcard() && !Comparison.isTimeOrMonth(text());
     }
 
     private ArrayNode allowed() {
@@ -167,7 +203,12 @@ public record Condition(String path, String operator, String typed) {
     }
 
     /** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */
-    private List<ArrayNode> allowedAmong(List<Condition> all) {
+    private List<ArrayNode> allowedAmong(List<Condition> all, boolean ignoresCase) {
+        if (hasWildcard()) {
+            ArrayNode allowed = NODES.arrayNode();
+            allowed.addObject().putArray(Comparison.NAME).add(operator).add(Glob.operand(typed, ignoresCase));
+            return List.of(allowed);
+        }
         List<Condition> opposite = all.stream().filter(this::isOpposite).toList();
         if (opposite.isEmpty()) {
             return List.of(allowed());
@@ -209,11 +250,6 @@ public record Condition(String path, String operator, String typed) {
                 .set(names[0], names.length == 1 ? allowed : NODES.objectNode().set(names[1], allowed));
     }
 
-    public ArrayNode allowedText(boolean ignoresCase) {
-        ArrayNode allowed = NODES.arrayNode().add(text());
-        return ignoresCase ? inAnyCase(allowed) : allowed;
-    }
-
     /** Only the lists of {@code =} have plain texts. */
     private static ArrayNode inAnyCase(ArrayNode allowed) {
         ArrayNode caseless = NODES.arrayNode();
@@ -227,7 +263,7 @@ public record Condition(String path, String operator, String typed) {
     /** Returns filters for the records that meet this condition, and also match one of these filters, if there are any. */
     ArrayNode and(ArrayNode filters, List<Condition> conditions, boolean ignoresCase) {
         ArrayNode all = filters;
-        for (ArrayNode allowed : allowedAmong(conditions)) {
+        for (ArrayNode allowed : allowedAmong(conditions, ignoresCase)) {
             ObjectNode pattern = pattern(path, ignoresCase ? inAnyCase(allowed) : allowed);
             all = NODES.arrayNode().add(all.isEmpty() ? pattern : pattern.set("$or", all));
         }

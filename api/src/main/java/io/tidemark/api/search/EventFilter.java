@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.api.search.FilterCondition.AllOf;
 import io.tidemark.api.search.FilterCondition.AnyOf;
@@ -91,6 +92,7 @@ public final class EventFilter implements RecordFilter {
     private final boolean isForSearch;
     private final RecordDecoder decoder;
     private final DecimalMark mark;
+    private final LogFormats formats;
     private long stepsOfEarlierRecords;
     private long steps;
 
@@ -153,7 +155,9 @@ public final class EventFilter implements RecordFilter {
         }
     }
 
-    private EventFilter(Compiled compiled, boolean isForSearch, RecordDecoder decoder, DecimalMark mark) {
+    private EventFilter(
+            Compiled compiled, boolean isForSearch, RecordDecoder decoder, DecimalMark mark, LogFormats formats) {
+        this.formats = formats;
         this.mark = mark;
         this.compiled = compiled;
         this.decoder = decoder;
@@ -165,7 +169,11 @@ public final class EventFilter implements RecordFilter {
         return patterns -> ofSubscription(patterns)
                 .then(valid -> cached(patterns))
                 .map(valid -> new EventFilter(
-                        valid, /* isForSearch= */ false, new RecordDecoder(schemas), DecimalMark.UNNAMED));
+                        valid,
+                        /* isForSearch= */ false,
+                        new RecordDecoder(schemas),
+                        DecimalMark.UNNAMED,
+                        LogFormats.NONE));
     }
 
     public static ResultOrError<FilterCondition> ofSubscription(List<String> patterns) {
@@ -180,16 +188,16 @@ public final class EventFilter implements RecordFilter {
      * for text sees JSON as its text, and of other bytes only that they exist.
      */
     public static ResultOrError<RecordTest> compileForSearch(
-            List<String> patterns, DecimalMark mark, SchemaLookup schemas) {
-        return compileForSearch(patterns, mark, schemas, /* takesShortcut= */ true);
+            List<String> patterns, DecimalMark mark, LogFormats formats, SchemaLookup schemas) {
+        return compileForSearch(patterns, mark, formats, schemas, /* takesShortcut= */ true);
     }
 
     static ResultOrError<RecordTest> compileForSearch(
-            List<String> patterns, DecimalMark mark, SchemaLookup schemas, boolean takesShortcut) {
+            List<String> patterns, DecimalMark mark, LogFormats formats, SchemaLookup schemas, boolean takesShortcut) {
         RecordDecoder decoder = new RecordDecoder(schemas);
         return cached(patterns).map(compiled -> {
             FilterShortcut shortcut = new FilterShortcut(
-                    compiled.patterns(), mark, MAX_STEPS_PER_RECORD / maxStepsPerByte(compiled.onParts()));
+                    compiled.patterns(), mark, formats, MAX_STEPS_PER_RECORD / maxStepsPerByte(compiled.onParts()));
             boolean readsKey = compiled.onParts().stream().map(Field::name).anyMatch("key"::equals);
             boolean readsValue = compiled.onParts().stream().map(Field::name).anyMatch("value"::equals);
             return record -> {
@@ -201,7 +209,8 @@ public final class EventFilter implements RecordFilter {
                         || (readsValue && RecordDecoder.namesSchema(RecordPart.VALUE, record));
                 return takesShortcut && !hasSchema && shortcut.rulesOut(record)
                         ? FilterResult.NO
-                        : new EventFilter(compiled, /* isForSearch= */ true, decoder, mark).test(record, key, value);
+                        : new EventFilter(compiled, /* isForSearch= */ true, decoder, mark, formats)
+                                .test(record, key, value);
             };
         });
     }
@@ -312,9 +321,12 @@ public final class EventFilter implements RecordFilter {
                 } else if (raw.isEmpty() && isForSearch) {
                     addToNested(conditions, FilterResult.NO, found);
                 } else if (raw.isPresent() && !testPart(conditions, raw.get(), ValueType.ANY, found) && isForSearch) {
-                    decoder.whyUndecoded(part, record)
-                            .map(cause -> FilterResult.of(new Example(name, cause, "number")))
-                            .ifPresent(unread -> addToNested(conditions, unread, found));
+                    Optional<String> cause = decoder.whyUndecoded(part, record);
+                    if (cause.isPresent()) {
+                        addToNested(conditions, FilterResult.of(new Example(name, cause.get(), "number")), found);
+                    } else if (part == RecordPart.VALUE) {
+                        testLine(conditions, raw.get(), found);
+                    }
                 }
             }
             for (Field condition : named(onParts, HEADERS)) {
@@ -325,6 +337,23 @@ public final class EventFilter implements RecordFilter {
             return FilterResult.TOO_COSTLY;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private void testLine(List<Field> conditions, Bytes value, Findings found) throws IOException {
+        List<Field> nested =
+                conditions.stream().filter(Nested.class::isInstance).toList();
+        if (nested.isEmpty()) {
+            return;
+        }
+        LineJson line = LineJson.of(value, formats);
+        if (line.json().isPresent()) {
+            testPart(nested, line.json().get(), ValueType.ANY, found);
+        }
+        for (Field field : nested) {
+            if (line.unparsed().isPresent() && line.unparsed().get().mayMeet(((Nested) field).content(), mark)) {
+                found.add(field, FilterResult.of(line.unparsed().get().example()));
+            }
         }
     }
 

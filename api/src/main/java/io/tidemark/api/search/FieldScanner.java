@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.WorkMemory;
@@ -48,6 +49,7 @@ final class FieldScanner {
             .build();
 
     private final List<FieldValue> fields;
+    private final LogFormats formats;
     private final RecordDecoder decoder;
     private final Map<String, Place> places = new HashMap<>();
     private final Place key;
@@ -66,7 +68,8 @@ final class FieldScanner {
      */
     private record Place(String path, List<FieldValue> fields, List<FieldValue> within, Map<String, Place> later) {}
 
-    FieldScanner(List<FieldValue> fields, RecordDecoder decoder) {
+    FieldScanner(List<FieldValue> fields, LogFormats formats, RecordDecoder decoder) {
+        this.formats = formats;
         this.fields = fields;
         this.decoder = decoder;
         this.key = place("key");
@@ -135,11 +138,33 @@ final class FieldScanner {
                 addText(root, text(part));
             }
             if ((first == null || first.isScalarValue()) && !root.later().isEmpty()) {
-                noteUnread(name, record);
+                if (name == RecordPart.VALUE
+                        && decoded.isEmpty()
+                        && decoder.whyUndecoded(name, record).isEmpty()) {
+                    readLine(root);
+                } else {
+                    noteUnread(name, record);
+                }
             }
             return true;
         } catch (StreamConstraintsException e) {
             return false;
+        }
+    }
+
+    private void readLine(Place root) throws StreamConstraintsException {
+        LineJson line = LineJson.of(part, formats);
+        if (line.json().isPresent()) {
+            part = line.json().get();
+            scanWhole(new Place(root.path(), List.of(), root.within(), root.later()), ValueType.ANY);
+        }
+        for (FieldValue field : root.within()) {
+            boolean isMissing = field.chars() == 0 && field.total().count() == 0 && !field.path.equals(root.path());
+            if (isMissing
+                    && line.unparsed().isPresent()
+                    && line.unparsed().get().names(field.path.substring(6))) {
+                unread = Optional.of(line.unparsed().get().example());
+            }
         }
     }
 

@@ -36,7 +36,10 @@ public record FilterResult(Verdict verdict, Optional<Example> uncompared) {
     }
 
     FilterResult or(FilterResult other) {
-        return isNo() || other.isYes() || (other.needsDecimalMark() && !isYes()) ? other : this;
+        if (uncompared.isPresent() && other.uncompared.isPresent()) {
+            return of(uncompared.get().or(other.uncompared.get()));
+        }
+        return isNo() || other.isYes() ? other : this;
     }
 
     private boolean needsDecimalMark() {

@@ -2,6 +2,7 @@ package io.tidemark.api.search;
 
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.search.FilterCondition.AllOf;
 import io.tidemark.api.search.FilterCondition.AnyOf;
 import io.tidemark.api.search.FilterCondition.Field;
@@ -28,7 +29,7 @@ final class FilterShortcut {
 
     /** Event Ruler also finds other spellings of an IP address. Its texts are in quotes, and in UTF-8. */
     private static final Pattern NOT_LITERAL =
-            Pattern.compile("^[\\d.]*\\.\\d*$|^\\p{XDigit}*:[\\p{XDigit}:]*$|[\"\\p{Cs}]");
+            Pattern.compile("^[\\d.]*\\.\\d*$|^\\p{XDigit}*:[\\p{XDigit}:]*$|[\"\\p{Cs}\\uFFFD]");
 
     /** Deeper JSON and longer numbers are too costly for the parser, and a search shows such records. */
     private static final int PARSER_LIMIT =
@@ -38,6 +39,7 @@ final class FilterShortcut {
     private static final Predicate<StoredRecord> ANY = record -> true;
 
     private final DecimalMark mark;
+    private final LogFormats formats;
 
     /** The characters of all texts and names that are looked for. An escape for any other one hides nothing. */
     private final BitSet sought = new BitSet();
@@ -46,7 +48,8 @@ final class FilterShortcut {
     private final long maxBytes;
 
     /** @param affordableBytes no key and value of this size together need too many steps */
-    FilterShortcut(FilterCondition patterns, DecimalMark mark, long affordableBytes) {
+    FilterShortcut(FilterCondition patterns, DecimalMark mark, LogFormats formats, long affordableBytes) {
+        this.formats = formats;
         this.mark = mark;
         boolean readsHeaders = patterns.fields().map(Field::name).anyMatch(EventFilter.HEADERS::equals);
         this.mayMatch = readsHeaders ? ANY : needOf(patterns, Optional.empty());
@@ -79,7 +82,7 @@ final class FilterShortcut {
             return needOf(nested.content(), Optional.of(named));
         }
         Leaf leaf = (Leaf) condition;
-        if (leaf.allowed().size() <= MAX_TEXTS && leaf.allowed().valueStream().allMatch(FilterShortcut::isLiteral)) {
+        if (hasOnlyLiterals(leaf)) {
             return leaf.allowed()
                     .valueStream()
                     .map(entry -> textOf(entry).asText())
@@ -87,9 +90,18 @@ final class FilterShortcut {
                     .reduce(Predicate::or)
                     .orElse(ANY);
         }
-        return part.isEmpty() || leaf.allowsAbsence()
-                ? ANY
-                : needOf(leaf.name() + ".", new FieldProbe(leaf, mark), named);
+        if (part.isEmpty() || leaf.allowsAbsence() || formats.hasPattern()) {
+            return ANY;
+        }
+        // A log line can have a field without its name, and without the syntax of JSON.
+        FieldProbe probe = new FieldProbe(leaf, mark);
+        return needOf(leaf.name() + ".", data -> !LogFormats.looksLikeJsonObject(data) || probe.test(data), named);
+    }
+
+    /** Returns whether each record that meets the condition has one of its texts, spelled in the same way. */
+    static boolean hasOnlyLiterals(Leaf leaf) {
+        return leaf.allowed().size() <= MAX_TEXTS
+                && leaf.allowed().valueStream().allMatch(FilterShortcut::isLiteral);
     }
 
     private Predicate<StoredRecord> needOf(String text, Predicate<Bytes> test, RecordPart part) {

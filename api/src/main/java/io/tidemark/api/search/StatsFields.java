@@ -1,5 +1,6 @@
 package io.tidemark.api.search;
 
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.range.Aggregation.Match;
 import io.tidemark.range.Uncompared.Example;
 import io.tidemark.record.StoredRecord;
@@ -31,13 +32,13 @@ public final class StatsFields {
             return fields.computeIfAbsent(new Key(Condition.fullPath(name), use), _ -> new FieldValue(name, use, mark));
         }
 
-        public StatsFields build(RecordDecoder decoder) {
-            return new StatsFields(List.copyOf(fields.values()), decoder);
+        public StatsFields build(LogFormats formats, RecordDecoder decoder) {
+            return new StatsFields(List.copyOf(fields.values()), formats, decoder);
         }
     }
 
-    private StatsFields(List<FieldValue> fields, RecordDecoder decoder) {
-        this.scanner = new FieldScanner(fields, decoder);
+    private StatsFields(List<FieldValue> fields, LogFormats formats, RecordDecoder decoder) {
+        this.scanner = new FieldScanner(fields, formats, decoder);
         this.needsContent = !fields.isEmpty();
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.api.search;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RangePageJson;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.search.StatsField.Use;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.range.Aggregation;
@@ -75,6 +76,7 @@ public final class Summary implements Aggregation, AutoCloseable {
             JsonFieldReader stats,
             Optional<CalendarBuckets> units,
             DecimalMark mark,
+            LogFormats formats,
             long maxBytes,
             RecordDecoder decoder) {
         this.units = units;
@@ -83,8 +85,8 @@ public final class Summary implements Aggregation, AutoCloseable {
         this.names = fields(stats, "group_by", wanted);
         this.numbers = fields(stats, "numbers", wanted);
         this.lasts = fields(stats, "last", wanted);
-        this.fields = wanted.build(decoder);
-        this.id = "STATS " + units.map(CalendarBuckets::id).orElse("") + mark
+        this.fields = wanted.build(formats, decoder);
+        this.id = "STATS " + units.map(CalendarBuckets::id).orElse("") + mark + formats.id()
                 + Stream.of("group_by", "numbers", "last")
                         .map(list -> stats.list(list, MAX_FIELDS))
                         .toList();

@@ -3,6 +3,7 @@ package io.tidemark.api.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.common.Bytes;
 import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.range.Uncompared;
@@ -112,7 +113,7 @@ class ComparisonTest {
 
     private static FilterResult test(String pattern, String value, DecimalMark mark) {
         List<String> patterns = List.of(("{'value':" + pattern + "}").replace('\'', '"'));
-        return HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns, mark, SCHEMAS))
+        return HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns, mark, LogFormats.DEFAULT, SCHEMAS))
                 .test(new StoredRecord(
                         0, 0, Optional.empty(), Optional.of(Bytes.utf8(value.replace('\'', '"'))), List.of()));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.common.Bytes;
 import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.record.RecordHeader;
@@ -174,11 +175,12 @@ class FilterShortcutTest {
 
     private static EventFilter.RecordTest compile(String pattern, DecimalMark mark, boolean takesShortcut) {
         return HttpErrorConverter.valueOf(
-                EventFilter.compileForSearch(List.of(json(pattern)), mark, SCHEMAS, takesShortcut));
+                EventFilter.compileForSearch(List.of(json(pattern)), mark, LogFormats.DEFAULT, SCHEMAS, takesShortcut));
     }
 
     private static FilterShortcut shortcut(String pattern, DecimalMark mark) {
-        return new FilterShortcut(FilterCondition.of(StrictJsonMapper.read(json(pattern))), mark, 10_000);
+        return new FilterShortcut(
+                FilterCondition.of(StrictJsonMapper.read(json(pattern))), mark, LogFormats.DEFAULT, 10_000);
     }
 
     private static StoredRecord record(String key, String value) {

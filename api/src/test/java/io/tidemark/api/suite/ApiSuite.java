@@ -26,6 +26,9 @@ public abstract class ApiSuite {
     class FindRecords extends FindRecordsTest {}
 
     @Nested
+    class LogSearch extends LogSearchTest {}
+
+    @Nested
     class Stats extends StatsTest {}
 
     @Nested

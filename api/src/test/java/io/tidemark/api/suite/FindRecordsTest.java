@@ -165,8 +165,8 @@ abstract class FindRecordsTest {
             String sum = List.of("1,200", "1,200.00", "", "n/a", "800").get(i % 5);
             produce(i % 2, 100 + i, text(i < 25 ? "a" : "b"), "{'type':'JSON','data':{'sum':'" + sum + "'}}");
         }
-        String query =
-                "?key=a&filters=" + URLEncoder.encode(json("[{'value':{'sum':[{'compare':['>',750]}]}}]"), UTF_8);
+        String query = "?key=a&decimal_mark=point&filters="
+                + URLEncoder.encode(json("[{'value':{'sum':[{'compare':['>',750]}]}}]"), UTF_8);
         int count = 0;
         String token = "";
         do {
@@ -177,10 +177,8 @@ abstract class FindRecordsTest {
             token = page.path("next_page_token").asText();
         } while (!token.isEmpty());
 
-        assertThat(count).isEqualTo(10);
-        assertThat(api.get(TOPIC + "/histogram" + query + "&decimal_mark=point")
-                        .json()
-                        .path("uncompared"))
+        assertThat(count).isEqualTo(5);
+        assertThat(api.get(TOPIC + "/histogram" + query).json().path("uncompared"))
                 .hasToString(json("{'count':5,'example':{'field':'value.sum','value':'n/a','expected':'number'}}"));
         assertThat(api.get(TOPIC + "/records" + query + "&search=800").json().has("uncompared"))
                 .isFalse();
@@ -191,7 +189,9 @@ abstract class FindRecordsTest {
         HttpAnswer answer =
                 read("{'follow':true,'max_wait_ms':300,'filters':[{'value':{'city':[{'compare':['>',1]}]}}]}");
 
-        assertThat(answer.json().at("/uncompared/count").asInt()).isEqualTo(3);
+        assertThat(answer.json().at("/uncompared/count").asInt())
+                .as("three cities, and a text that names one")
+                .isEqualTo(4);
     }
 
     @Test

@@ -83,7 +83,7 @@ abstract class StatsTest {
         {'n':1,'b':{'a':{'n':1}}}           |           | ``    | 0
         {'a':{'n':1}} and more              |           | ``    | 1
         {'a':{'n':1},'b':                   |           | ``    | 1
-        a.n=1                               |           | ``    | 1
+        a.n:1                               |           | ``    | 1
         '{\\'a\\':{\\'n\\':1}}'             |           | ``    | 1
         null                                |           | ``    | 0
         ` `                                 |           | ``    | 0
@@ -215,19 +215,17 @@ abstract class StatsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        null    | 5     | true
-        'point' | 1205  | false
-        'comma' | 6.2   | false
+        'point' | 1205
+        'comma' | 6.2
         """)
-    void numberWithACommaNeedsItsMark(String mark, String sum, boolean needsMark) {
+    void numberWithACommaIsReadByItsMark(String mark, String sum) {
         append("{'n':'n/a'}", "{'n':['£1','1,200','£2']}", "{'n':5}");
 
         JsonNode page = ask("'decimal_mark':" + mark + ",'stats':{'numbers':['n','other']}");
 
         assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo(sum);
         assertThat(page.at("/uncompared/count").asInt()).isEqualTo(2);
-        assertThat(page.at("/uncompared/needs_decimal_mark").asBoolean()).isEqualTo(needsMark);
-        assertThat(page.at("/uncompared/example/value").asText()).isEqualTo(needsMark ? "1,200" : "n/a");
+        assertThat(page.at("/uncompared/example/value").asText()).isEqualTo("n/a");
     }
 
     @Test

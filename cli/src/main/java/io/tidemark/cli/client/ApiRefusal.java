@@ -30,6 +30,9 @@ public final class ApiRefusal extends CommandFailure {
         if (body.path("error_name").asText().equals(ErrorName.UNKNOWN_FIELD.name())) {
             return " The API is older than this command. Upgrade it, or use the command of its release.";
         }
+        if (body.path("error_name").asText().equals(ErrorName.DECIMAL_MARK_NEEDED.name())) {
+            return " Add --decimal-mark point or --decimal-mark comma.";
+        }
         return (status == 403 || status == 404) ? nearestName.get() : "";
     }
 

@@ -271,6 +271,7 @@ public final class SubscriptionsCommand implements Runnable {
         if (waits) {
             awaitEnd(api, name, replay);
         }
+        selection.requireParsed();
     }
 
     private void awaitEnd(ApiClient api, Name owner, JsonNode replay) throws InterruptedException {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -35,7 +36,7 @@ final class ConditionOptions {
             names = "--where",
             paramLabel = "CONDITION",
             converter = WhereConverter.class,
-            description = "only records whose JSON meets this, such as city=Oslo, user.id!=7 or 'sum>100'."
+            description = "only records whose fields meet this, such as city=Oslo, 'url=/api/*' or 'sum>100'."
                     + " Join conditions with \"and\" and \"or\". A record must meet each --where")
     List<Condition.AnyOf> where = new ArrayList<>();
 
@@ -58,6 +59,9 @@ final class ConditionOptions {
             paramLabel = "point|comma",
             description = "how the records write numbers in texts: point for 1,200.5, or comma for 1.200,5")
     Optional<Mark> decimalMark = Optional.empty();
+
+    @Mixin
+    ParseOption parse = new ParseOption();
 
     enum Mark {
         POINT,
@@ -93,6 +97,7 @@ final class ConditionOptions {
 
     /** Throws if the options do not go together. */
     void check() {
+        parse.check();
         if (ignoresCase && where.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--where-ignore-case needs --where. For --grep, use -i");
         }
@@ -112,6 +117,7 @@ final class ConditionOptions {
             parameters.put("filters", StrictJsonMapper.text(all));
             decimalMark.ifPresent(
                     mark -> parameters.put("decimal_mark", mark.name().toLowerCase(Locale.ROOT)));
+            parameters.putAll(parse.parameters());
         }
         return parameters;
     }

@@ -109,7 +109,7 @@ public final class HistogramCommand implements Runnable {
         List<JsonNode> rows = new ArrayList<>();
         Map<String, String> query = range.parameters(times);
         ApiClient api = connection.connect();
-        SearchHints hints = new SearchHints(api, range.source, query, conditions);
+        SearchHints hints = new SearchHints(api, range.source, query, filter, conditions);
         JsonNode histogram = count(api, query);
         histogram.path("data").forEach(rows::add);
         if (newest) {
@@ -135,8 +135,9 @@ public final class HistogramCommand implements Runnable {
         heldBack.print(spec.commandLine().getErr());
         hints.print(largest > 0);
         if (largest == 0 && heldBack.isEmpty() && listing.isTable() && isSearch() && Terminal.showsErrors()) {
-            hints.whyEmpty(filter).ifPresent(spec.commandLine().getErr()::println);
+            hints.whyEmpty().ifPresent(spec.commandLine().getErr()::println);
         }
+        uncompared.requireParsed();
     }
 
     private void printBars(List<JsonNode> rows, long largest) {
@@ -178,7 +179,7 @@ public final class HistogramCommand implements Runnable {
     }
 
     private boolean isSearch() {
-        return !conditions.parameters().isEmpty() || filter.grep.isPresent();
+        return !conditions.parameters().isEmpty() || filter.isSearch();
     }
 
     private JsonNode count(ApiClient api, Map<String, String> query) {
@@ -218,7 +219,6 @@ public final class HistogramCommand implements Runnable {
 
     private Page fetchInChain(ApiClient api, ObjectNode request) {
         Page page = fetch(api, request, Map.of());
-        UncomparedWarning.requireDecimalMark(page.fields());
         heldBack.add(page.heldBack());
         return page;
     }

@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.page.UncomparedSum;
 import java.util.List;
 
 /** Adds up the last answers of the splits of a histogram, and of their plan. That has the counts of the chain before them. */
@@ -24,15 +25,10 @@ final class HistogramSum {
                         answer.path("data").path(i));
             }
         }
-        UncomparedWarning.requireDecimalMark(answer);
-        if (answer.has("uncompared")) {
-            ObjectNode uncompared = sum.withObjectProperty("uncompared");
-            increase(uncompared, "count", answer.path("uncompared"));
-            // The plan comes last, but has counted the first records.
-            if (answer.has("splits") || !uncompared.has("example")) {
-                uncompared.set("example", answer.at("/uncompared/example"));
-            }
-        }
+        UncomparedSum before = UncomparedSum.of(sum);
+        // The plan comes last, but has counted the first records.
+        UncomparedSum both = answer.has("splits") ? UncomparedSum.of(answer).plus(before) : before.plus(answer);
+        both.writeTo(sum);
     }
 
     private static void increase(ObjectNode sum, String name, JsonNode part) {

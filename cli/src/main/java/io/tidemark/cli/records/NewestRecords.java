@@ -33,8 +33,9 @@ final class NewestRecords {
         this.source = source;
         range.forEach(query::put);
         TopicPages.FORMATS.forEach(query::put);
-        Optional.ofNullable(conditions.parameters().get("decimal_mark"))
-                .ifPresent(mark -> query.put("decimal_mark", mark));
+        // A probe must not fail for a decimal mark that the search itself did not need.
+        query.put("decimal_mark", conditions.parameters().getOrDefault("decimal_mark", "point"));
+        conditions.parse.parameters().forEach(query::put);
     }
 
     RecordSample sample() {
@@ -78,11 +79,6 @@ final class NewestRecords {
                             Instant.ofEpochMilli(times.getMax()).plusMillis(1).toString());
         }
         return Optional.of(read(probe));
-    }
-
-    /** Looks for one record, as far back as one request gets. */
-    Optional<Page> find(String path, ArrayNode allowed) {
-        return mayScan ? Optional.of(read(probe(path, allowed))) : Optional.empty();
     }
 
     private ObjectNode probe(String path, ArrayNode allowed) {

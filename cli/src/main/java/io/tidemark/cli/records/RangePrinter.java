@@ -57,6 +57,10 @@ final class RangePrinter {
         return hasGaps;
     }
 
+    UncomparedWarning uncompared() {
+        return uncompared;
+    }
+
     /**
      * Returns the number of printed records.
      *
@@ -110,7 +114,6 @@ final class RangePrinter {
             place.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
             for (boolean goesOn = true; goesOn; ) {
                 Page page = pages.take(limit - count);
-                UncomparedWarning.requireDecimalMark(page.fields());
                 isCompacted |= isFirstQuery && page.fields().has("compacted");
                 List<ReadRecord> records =
                         page.records().subList(0, (int) Math.min(page.records().size(), limit - count));

@@ -42,6 +42,7 @@ import picocli.CommandLine.TypeConversionException;
             "  tidemark read orders --from -1h --grep customer-41",
             "  tidemark read orders --key o-4711",
             "  tidemark read app --where level=error --newest -n 20",
+            "  tidemark read app --regex 'error|fatal' -i --exclude /health",
             "  tidemark read games --where 'home=Peru or away=Peru' --fields home,away",
             "  tidemark read orders --from 09:00 --follow",
             "  tidemark read orders --partition 2 --offset 4711 --limit 1",
@@ -118,6 +119,7 @@ public final class ReadCommand implements Runnable {
 
     private final HeldBackWarning heldBack = new HeldBackWarning();
     private Optional<TypedOffset> offset = Optional.empty();
+    private Optional<UncomparedWarning> uncompared = Optional.empty();
     private boolean hasGaps;
 
     @Override
@@ -172,6 +174,7 @@ public final class ReadCommand implements Runnable {
         if (hasGaps) {
             throw new CommandFailure("The output is not complete.");
         }
+        uncompared.ifPresent(UncomparedWarning::requireParsed);
     }
 
     /** Returns whether the read has reached its end, and has failed only for records that it has named. */
@@ -241,7 +244,7 @@ public final class ReadCommand implements Runnable {
     private void read(
             Map<String, String> selected, RecordPrinter printer, boolean needsRange, Optional<ReadPlace> place) {
         ApiClient api = connection.connect();
-        SearchHints hints = new SearchHints(api, range.source, selected, conditions);
+        SearchHints hints = new SearchHints(api, range.source, selected, filter, conditions);
         // The hints explain a whole answer, and a later run has only a part.
         Optional<SearchHints> firstHints = Optional.of(hints)
                 .filter(any -> place.filter(ReadPlace::isResumed).isEmpty());
@@ -284,11 +287,11 @@ public final class ReadCommand implements Runnable {
         if (offset.equals(Optional.of(END))) {
             return Optional.of("No records follow the end. --follow waits for new ones.");
         }
-        return conditions.parameters().isEmpty() && (filter.grep.isEmpty() || offset.isPresent())
+        return conditions.parameters().isEmpty() && (!filter.isSearch() || offset.isPresent())
                 ? filter.advice()
                         .or(() -> Optional.of("No records. \"tidemark histogram " + range.source.topic
                                 + "\" shows when there are some."))
-                : hints.whyEmpty(filter);
+                : hints.whyEmpty();
     }
 
     private long readFrom(ApiClient api, TypedOffset first, RecordPrinter printer) {
@@ -334,14 +337,14 @@ public final class ReadCommand implements Runnable {
                 query,
                 filter,
                 conditions,
-                printer.pageForm(
-                        filter.grep.isPresent() || !conditions.parameters().isEmpty()));
+                printer.pageForm(filter.isSearch() || !conditions.parameters().isEmpty()));
         RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, place, parallel.requests);
         boolean isFirstFromATime = query.has("from") && !query.has("follow") && order.equalsIgnoreCase("time");
         long count = limit < Long.MAX_VALUE && (isBackward() || isFirstFromATime)
                 ? run.printByTime(limit)
                 : run.print(offset.filter(END::equals).map(end -> "latest"), limit, follow);
         hasGaps = run.hasGaps();
+        uncompared = Optional.of(run.uncompared());
         return count;
     }
 }

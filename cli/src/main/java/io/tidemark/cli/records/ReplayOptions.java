@@ -24,6 +24,8 @@ public final class ReplayOptions {
     @Mixin
     ZoneOption times = new ZoneOption();
 
+    private final UncomparedWarning uncompared = new UncomparedWarning(conditions);
+
     /** Returns the fields of the request. */
     public Map<String, String> fields() {
         conditions.check();
@@ -36,19 +38,22 @@ public final class ReplayOptions {
         return fields;
     }
 
-    /** Counts the selected records. Warns and fails as a read does. */
+    /** Counts the selected records. Warns as a read does. */
     public long count(ApiClient api, String topic, Map<String, String> fields) {
         Map<String, String> query = new HashMap<>(fields);
         query.put("buckets", "1");
         JsonNode histogram;
         do {
             histogram = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/histogram", query));
-            UncomparedWarning.requireDecimalMark(histogram);
             query.put("page_token", histogram.path("next_page_token").asText());
         } while (histogram.has("next_page_token"));
-        UncomparedWarning uncompared = new UncomparedWarning(conditions);
         uncompared.add(histogram);
         uncompared.print();
         return histogram.at("/data/0/at_most").asLong();
+    }
+
+    /** Fails if {@link #count} has met a text that might match, but is in no format. */
+    public void requireParsed() {
+        uncompared.requireParsed();
     }
 }

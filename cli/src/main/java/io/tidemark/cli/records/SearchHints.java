@@ -8,17 +8,13 @@ import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
-import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.topic.NearestName;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.time.LocalDate;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +22,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +34,7 @@ final class SearchHints {
 
     private final NewestRecords newest;
     private final String topic;
+    private final TextFilter filter;
     private final ConditionOptions conditions;
     private final Set<String> hints = new LinkedHashSet<>();
     private final List<Wanted> otherFields = new ArrayList<>();
@@ -55,7 +51,13 @@ final class SearchHints {
         }
     }
 
-    SearchHints(ApiClient api, SourceOptions source, Map<String, String> range, ConditionOptions conditions) {
+    SearchHints(
+            ApiClient api,
+            SourceOptions source,
+            Map<String, String> range,
+            TextFilter filter,
+            ConditionOptions conditions) {
+        this.filter = filter;
         this.newest = new NewestRecords(api, source, range, conditions);
         this.topic = source.topic;
         this.conditions = conditions;
@@ -82,7 +84,7 @@ final class SearchHints {
     }
 
     /** Returns a reason for an empty answer, unless a condition has got a hint. */
-    Optional<String> whyEmpty(TextFilter filter) {
+    Optional<String> whyEmpty() {
         if (!hints.isEmpty()) {
             return Optional.empty();
         }
@@ -108,27 +110,17 @@ final class SearchHints {
     private void findHints(boolean hasRecords) {
         if (hasRecords) {
             newest.avoidScans();
+        } else {
+            filter.regexHint().ifPresent(hints::add);
         }
         Set<String> explained = new HashSet<>();
         for (Condition.AnyOf option : conditions.where) {
-            List<Condition> all =
-                    option.alternatives().stream().flatMap(List::stream).toList();
-            for (Condition condition : all) {
+            for (Condition condition :
+                    option.alternatives().stream().flatMap(List::stream).toList()) {
                 boolean isFound = hasRecords
                         && option.alternatives().size() == 1
                         && condition.operator().equals("=");
-                Optional<String> hint = (isFound
-                                ? Optional.<String>empty()
-                                : cutName(condition, option.typed(), all)
-                                        .or(() -> hiddenField(
-                                                condition.path(),
-                                                condition.with(condition.operator(), condition.typed())))
-                                        .or(() -> severalValues(condition, all)))
-                        .or(() -> wholePeriod(condition))
-                        .or(() -> otherCase(condition))
-                        .or(() -> otherField(condition))
-                        .or(() ->
-                                isFound ? Optional.empty() : new MisreadValues(newest, conditions).hintFor(condition));
+                Optional<String> hint = hintFor(condition, isFound);
                 if (hint.isPresent()) {
                     hints.add(hint.get());
                     explained.add(Condition.fullPath(condition.path()));
@@ -144,20 +136,15 @@ final class SearchHints {
                         .ifPresent(hints::add));
     }
 
-    /** A name such as "in or out" ends the value of one condition, and begins the next. Both get this hint. */
-    private Optional<String> cutName(Condition condition, String typed, List<Condition> all) {
-        if (all.stream().noneMatch(each -> Condition.needsQuotes(each.typed()))) {
-            return Optional.empty();
+    /** @param isFound whether the result shows that a record meets the condition */
+    private Optional<String> hintFor(Condition condition, boolean isFound) {
+        if (isFound) {
+            return otherCase(condition).or(() -> otherField(condition));
         }
-        return newest.sample().paths().stream()
-                .map(Condition::nameOf)
-                .filter(name -> Condition.needsQuotes(name) && (" " + typed).contains(" " + name))
-                .filter(name -> all.stream().map(Condition::path).noneMatch(name::equals))
-                .filter(name -> name.contains(condition.path())
-                        || name.contains(condition.typed().replaceFirst("(?s).*\\s", "") + " "))
-                .max(Comparator.comparingInt(String::length))
-                .map(name -> "The name of a field needs double quotes here:"
-                        + (" " + typed).replace(" " + name, " " + NODES.textNode(name)));
+        return hiddenField(condition.path(), condition.with(condition.operator(), condition.typed()))
+                .or(() -> otherCase(condition))
+                .or(() -> otherField(condition))
+                .or(() -> new MisreadValues(newest, conditions).hintFor(condition));
     }
 
     private Optional<String> hiddenField(String part, String typed) {
@@ -176,29 +163,6 @@ final class SearchHints {
                         && word.matches("[\\pL_@$].*")
                         && condition.value().isTextual()
                         && newest.sample().paths().contains(Condition.fullPath(word)));
-    }
-
-    private Optional<String> severalValues(Condition condition, List<Condition> all) {
-        String[] values = condition.typed().split("(?i)\\s+or\\s+", -1);
-        if (values.length == 1 || condition.isKey() || !condition.text().equals(condition.typed())) {
-            return Optional.empty();
-        }
-        Optional<Page> whole = newest.find(condition.path(), condition.allowedText(conditions.ignoresCase));
-        if (whole.map(page -> !page.records().isEmpty())
-                .orElseGet(() -> newest.sample()
-                        .textsAt(Condition.fullPath(condition.path()))
-                        .anyMatch(condition.text()::equalsIgnoreCase))) {
-            return Optional.empty();
-        }
-        boolean isCertain =
-                whole.filter(page -> !page.fields().has("next_page_token")).isPresent();
-        String each = Stream.of(values)
-                .map(value -> condition.with(condition.operator(), value))
-                .collect(Collectors.joining(condition.operator().equals("=") ? " or " : " and "));
-        return missingField(new Wanted(Condition.fullPath(condition.path()), NODES.arrayNode(), false))
-                .or(() -> Optional.of("No " + (isCertain ? "" : "recent ")
-                        + "record has the whole value " + condition.typed() + ". For several values, write " + each
-                        + (all.size() > 1 ? " (\"and\" binds tighter than \"or\")" : "")));
     }
 
     private Optional<String> otherCase(Condition condition) {
@@ -222,60 +186,6 @@ final class SearchHints {
                         + (conditions.conditions().anyMatch(Condition::needsCase)
                                 ? "Name each spelling, with \"or\"."
                                 : "--where-ignore-case finds it too."));
-    }
-
-    /** A year, a month or a day is its first moment. With some operators, people mean all of it. */
-    private Optional<String> wholePeriod(Condition condition) {
-        String period = condition.text();
-        if (!period.matches("[1-8]\\d{3}(-\\d\\d){0,2}") || condition.operator().matches("<|>=") || condition.isKey()) {
-            return Optional.empty();
-        }
-        int parts = period.split("-", -1).length;
-        String first = period + "-01".repeat(3 - parts);
-        if (!Comparison.isTime(first)) {
-            return Optional.empty();
-        }
-        String end = LocalDate.parse(first)
-                .plus(
-                        1,
-                        List.of(ChronoUnit.YEARS, ChronoUnit.MONTHS, ChronoUnit.DAYS)
-                                .get(parts - 1))
-                .toString();
-        List<String> values = newest.sample().valuesAt(Condition.fullPath(condition.path())).stream()
-                .map(value -> value.asText(""))
-                .filter(value -> !value.isEmpty())
-                .toList();
-        ArrayNode inside = NODES.arrayNode();
-        inside.addObject()
-                .putArray(Comparison.NAME)
-                .add(">")
-                .add(first)
-                .add("<")
-                .add(end);
-        boolean hasFinerTimes = values.isEmpty()
-                ? newest.find(condition.path(), inside)
-                        .filter(page -> !page.records().isEmpty())
-                        .isPresent()
-                : values.stream()
-                        .anyMatch(value ->
-                                value.length() > period.length() && value.matches("\\d{4}-\\d\\d(-\\d\\d.*)?"));
-        String next = end.substring(0, period.length());
-        String meaning = " means " + condition.with(condition.operator(), parts == 3 ? first + "T00:00Z" : first);
-        String unit = List.of("year", "month", "day").get(parts - 1);
-        return Optional.of(condition.with(condition.operator(), period)
-                        + switch (condition.operator()) {
-                            case "<=" ->
-                                meaning + ". To include the whole " + unit + ", write " + condition.with("<", next);
-                            case ">" ->
-                                meaning + ". To begin after that " + unit + ", write " + condition.with(">=", next);
-                            case "=" ->
-                                " does not find the whole " + unit + ". Write " + condition.with(">=", period) + " and "
-                                        + condition.with("<", next);
-                            default ->
-                                " does not leave out the whole " + unit + ". Write " + condition.with("<", period)
-                                        + " or " + condition.with(">=", next);
-                        })
-                .filter(any -> hasFinerTimes);
     }
 
     /** @param isOneMet whether a record is known to match one of the patterns */
@@ -303,7 +213,9 @@ final class SearchHints {
         String missing = "No recent record has the field " + field.name() + ".";
         if (field.path().startsWith("value.")
                 && sample.valuesAt("value").stream().noneMatch(JsonNode::isObject)) {
-            return Optional.of(missing + " Their values are not JSON objects. --grep finds any text.");
+            return Optional.of(
+                    missing
+                            + " Their values are neither JSON objects nor in a known format. --parse gives them fields, and --grep finds any text.");
         }
         if (sample.paths().contains("value." + field.path())) {
             return Optional.of(missing + " Did you mean value." + field.path() + "?");
@@ -320,7 +232,7 @@ final class SearchHints {
         String operator = entry.has(Comparison.NAME) ? Comparison.NAME : "numeric";
         JsonNode bound = entry.isNumber() ? entry : entry.path(operator).path(1);
         boolean needsOrder = field.allowed().size() == 1
-                && !bound.isMissingNode()
+                && bound.isValueNode()
                 && !entry.path(operator).path(0).asText().equals("!=");
         if (!needsOrder || values.isEmpty() || !values.stream().allMatch(JsonNode::isTextual)) {
             return Optional.empty();

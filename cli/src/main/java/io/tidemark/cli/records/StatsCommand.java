@@ -12,6 +12,7 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.client.Group;
 import io.tidemark.client.Stats;
+import io.tidemark.client.page.UncomparedSum;
 import io.tidemark.client.stats.StatsRead;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     private final List<String> warnings = new ArrayList<>();
     private String firstLoss = "";
     private long lostOffsets;
+    private UncomparedSum uncompared = UncomparedSum.NONE;
 
     @Override
     public void run() {
@@ -132,19 +134,21 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
                 .filter(column ->
                         hasRecords && stats.groups().stream().map(column.cell()).allMatch(JsonNode::isNull))
                 .flatMap(column -> column.field().stream());
-        new SearchHints(api, range.source, selected, conditions)
+        new SearchHints(api, range.source, selected, filter, conditions)
                 .alsoFor(emptyFields.toList())
                 .print(hasRecords);
         if (lostOffsets > 0) {
             throw new CommandFailure(
                     "The results are incomplete. " + firstLoss + " Missing offsets in all: " + lostOffsets + ".");
         }
+        UncomparedWarning.requireParsed(uncompared);
     }
 
     private Stats ask(ApiClient api, Map<String, String> selected) {
         ObjectNode query = JsonNodeFactory.instance.objectNode();
         Stream.of(selected, filter.parameters(), conditions.parameters()).forEach(part -> part.forEach(query::put));
         conditions.decimalMark.ifPresent(mark -> query.put("decimal_mark", mark.name()));
+        conditions.parse.parameters().forEach(query::put);
         ObjectNode question = query.putObject("stats");
         unit.ifPresent(by -> question.put("by", by.name().toLowerCase(Locale.ROOT))
                 .put("zone", times.zone().getId()));
@@ -159,6 +163,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
             Stats stats = read.read(
                     api.patient(), parallel.requests, now -> line.show(() -> "adding up" + bytes.describe(now)));
             StatsColumn.fields(numbers).forEach(field -> explain(field, stats.groups(), read.withoutNumber(field)));
+            uncompared = read.uncompared();
             return stats;
         }
     }
@@ -180,14 +185,6 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
         if (added > all - without && others.anyMatch(name -> (Condition.fullPath(name) + ".").startsWith(outer))) {
             warn("The results have all elements of " + field + ", because conditions and groups take whole records."
                     + " For results by element, write each as a record of its own.");
-        }
-    }
-
-    @Override
-    public void requireDecimalMark(JsonNode page) {
-        if (page.path("uncompared").has("needs_decimal_mark")) {
-            throw new CommandFailure("What " + page.at("/uncompared/example/value") + " in "
-                    + page.at("/uncompared/example/field").asText() + " means" + UncomparedWarning.NAME_THE_MARK);
         }
     }
 

@@ -2,7 +2,9 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.client.page.ReadRecord;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,7 +61,12 @@ public final class TailCommand implements Runnable {
         ApiClient api = connection.connect();
         List<PartitionTail> partitions = PartitionTail.of(api, source, filter);
         RecordPrinter printer = output.printer(spec, times);
-        printer.print(new LastRecords(api, source, filter, count).of(partitions));
+        List<ReadRecord> last = new LastRecords(api, source, filter, count).of(partitions);
+        printer.print(last);
+        if (last.isEmpty() && count > 0) {
+            filter.regexHint()
+                    .ifPresent(hint -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(hint)));
+        }
         printer.warnOfUnseenFields(spec.commandLine().getErr());
         if (follow) {
             new PartitionMixer(partitions, records -> {

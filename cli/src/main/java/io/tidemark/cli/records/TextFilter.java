@@ -1,6 +1,10 @@
 package io.tidemark.cli.records;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.json.RecordSearch;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +26,18 @@ final class TextFilter {
     Optional<String> grep = Optional.empty();
 
     @Option(
+            names = "--regex",
+            paramLabel = "PATTERN",
+            description = "like --grep, with a regular expression in the syntax of RE2, such as 'error|fatal'")
+    Optional<String> regex = Optional.empty();
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "TEXT",
+            description = "leave out the records in which --grep would find this text. You can repeat it")
+    List<String> excluded = new ArrayList<>();
+
+    @Option(
             names = "--grep-in",
             paramLabel = "PLACES",
             description = "all (default): decoded keys and values, and headers. stored: the stored keys and values."
@@ -30,26 +46,48 @@ final class TextFilter {
 
     @Option(
             names = {"-i", "--ignore-case"},
-            description = "--grep takes capital and small letters as equal")
+            description = "--grep, --regex and --exclude take capital and small letters as equal")
     boolean ignoresCase;
 
     void check() {
-        if (ignoresCase && grep.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "-i needs --grep. For --where, use --where-ignore-case");
+        if (ignoresCase && !isSearch()) {
+            throw new ParameterException(
+                    spec.commandLine(), "-i needs --grep, --regex or --exclude. For --where, use --where-ignore-case");
         }
+    }
+
+    boolean isSearch() {
+        return grep.isPresent() || regex.isPresent() || !excluded.isEmpty();
     }
 
     /** Returns what to try if nothing was found. */
     Optional<String> advice() {
-        return grep.map(text -> "No records have this text." + (ignoresCase ? "" : " -i ignores case."));
+        if (!excluded.isEmpty()) {
+            return Optional.of("No records match.");
+        }
+        return grep.or(() -> regex).map(_ -> "No records have this text." + (ignoresCase ? "" : " -i ignores case."));
     }
 
-    /** Returns the parameters of the API for these options; none without a text. */
+    /** Returns a hint for an empty result, if the text of {@code --grep} looks like a regular expression. */
+    Optional<String> regexHint() {
+        return grep.filter(text -> text.contains("|") || text.contains(".*"))
+                .map(text -> "--grep finds the exact text " + text + ". For a regular expression, use --regex.");
+    }
+
+    /** Returns the parameters of the API for these options; none if they select all records. */
     Map<String, String> parameters() {
-        return grep.map(text -> Map.of(
-                        "search", text,
-                        "search_in", scope.orElse(RecordSearch.Scope.ALL).name().toLowerCase(Locale.ROOT),
-                        "ignore_case", Boolean.toString(ignoresCase)))
-                .orElse(Map.of());
+        Map<String, String> parameters = new LinkedHashMap<>();
+        grep.ifPresent(text -> parameters.put("search", text));
+        regex.ifPresent(text -> parameters.put("regex", text));
+        if (!excluded.isEmpty()) {
+            parameters.put(
+                    "exclude", JsonNodeFactory.instance.pojoNode(excluded).toString());
+        }
+        if (isSearch()) {
+            parameters.put(
+                    "search_in", scope.orElse(RecordSearch.Scope.ALL).name().toLowerCase(Locale.ROOT));
+            parameters.put("ignore_case", Boolean.toString(ignoresCase));
+        }
+        return parameters;
     }
 }

@@ -1,21 +1,16 @@
 package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.client.page.UncomparedSum;
 import java.util.Locale;
 
-/** Adds up the records that the API could not compare, and names them on standard error. Used by one thread. */
+/** Counts the records that the API could not parse or compare, and names them on standard error. Used by one thread. */
 final class UncomparedWarning {
-    static final String NAME_THE_MARK =
-            " depends on the decimal mark. Add --decimal-mark point for numbers such as 1,200.5,"
-                    + " or --decimal-mark comma for 1.200,5.";
-
     private final ConditionOptions conditions;
-    private JsonNode example = MissingNode.getInstance();
-    private long count;
+    private UncomparedSum sum = UncomparedSum.NONE;
     private long printed;
     private boolean isComplete;
 
@@ -23,39 +18,45 @@ final class UncomparedWarning {
         this.conditions = conditions;
     }
 
-    /** Fails if the decimal mark would decide about a record of this answer. */
-    static void requireDecimalMark(JsonNode answer) {
-        JsonNode example = answer.at("/uncompared/example");
-        if (answer.path("uncompared").has("needs_decimal_mark")) {
-            throw new CommandFailure("Whether " + example.path("value") + " in "
-                    + Condition.nameOf(example.path("field").asText())
-                    + " matches" + NAME_THE_MARK);
+    /** Fails if a record that might count was in no format. Call this after the results are printed. */
+    static void requireParsed(UncomparedSum sum) {
+        if (sum.hasUnparsed()) {
+            throw new CommandFailure("The results may be incomplete, because some text could not be parsed."
+                    + " Give its format with --parse, such as --parse json or --parse '<_> <level> <message>'."
+                    + " To skip such text, name the formats to use, and then --parse none.");
         }
+    }
+
+    void requireParsed() {
+        requireParsed(sum);
     }
 
     /** A read that follows has no end. It warns when it has caught up, and again whenever the count has doubled. */
     void add(JsonNode answer) {
-        example = count == 0 ? answer.at("/uncompared/example") : example;
-        count += answer.at("/uncompared/count").asLong();
+        sum = sum.plus(answer);
         isComplete = !answer.has("next_page_token");
-        if (answer.path("caught_up").asBoolean() && count >= 2 * printed) {
+        if (answer.path("caught_up").asBoolean() && sum.count() >= 2 * printed) {
             print();
         }
     }
 
     void print() {
-        if (count == printed) {
+        if (sum.count() == printed) {
             return;
         }
-        printed = count;
+        printed = sum.count();
+        JsonNode value = sum.example().path("value");
+        String cause = sum.hasUnparsed()
+                ? "no format of --parse fits a text that might match, such as " + value
+                : "a value could not be compared, such as " + value + " in "
+                        + Condition.nameOf(sum.example().path("field").asText());
         String text = String.format(
                 Locale.ROOT,
-                "tidemark: %,d %s left out%s, because a value could not be compared, such as %s in %s.",
-                count,
-                count == 1 ? "record was" : "records were",
+                "tidemark: %,d %s left out%s, because %s.",
+                printed,
+                printed == 1 ? "record was" : "records were",
                 isComplete ? "" : " so far",
-                example.path("value"),
-                Condition.nameOf(example.path("field").asText()));
+                cause);
         conditions.spec.commandLine().getErr().println(Terminal.safe(text));
     }
 }

@@ -351,6 +351,23 @@ final class DeliveryCommandsIT {
         assertThat(received).hasSize(1);
     }
 
+    @Test
+    void replayReadsLogLinesAndCountsThoseInNoFormat() {
+        List.of("[ms:7]", "ms=5", "[ms:8]", "ms=1", "[ms:9]").forEach(line -> run("write lines " + line));
+        run("subscriptions create lines s" + option);
+        String replay = "subscriptions replay lines s --from -1h --wait --where ms>2";
+
+        CommandResult unparsed = result(replay);
+
+        assertThat(unparsed.status()).isOne();
+        assertThat(unparsed.err()).contains("3 records were left out", "--parse");
+        assertThat(run("subscriptions describe lines s-replay --format jsonl").out())
+                .contains("\"handled\":1,\"uncompared\":3");
+        run(replay + " --parse logfmt --parse [ms:<ms>]");
+        assertThat(run("subscriptions describe lines s-replay --format jsonl").out())
+                .contains("\"handled\":4,\"uncompared\":0");
+    }
+
     private static CommandResult run(String line) {
         CommandResult result = result(line);
         assertThat(result.status()).as("%s: %s", line, result.err()).isZero();

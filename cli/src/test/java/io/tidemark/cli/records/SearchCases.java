@@ -54,12 +54,12 @@ public final class SearchCases {
         shop    | key=k1                            | 1 3
         shop    | key!=k0                           | 1 3 ~ write value.key!=k0
         shop    | value.key=1                       | 4
-        shop    | value=city=Oslo                   | 3
+        shop    | value=town=Oslo                   | 3
         shop    | 'sum': 5                          | 0         | --grep='sum': 5
         shop    | key='k0' Oslo sum>5               | 2         | --key=k0 | --grep=Oslo | --where=sum>5
         shop    | Oslo sum>5                        | 2         | --grep=Oslo | --where=sum>5
         shop    | sum>5 and Oslo                    | 2         | --grep=Oslo | --where=sum>5
-        shop    | 'city=Oslo'                       | 3         | --grep=city=Oslo
+        shop    | 'town=Oslo'                       | 3         | --grep=town=Oslo
         shop    | user.di=7                         | No recent record has the field user.di. Did you mean user.id?
         shop    | sum>1 and City=Oslo               | No recent record has the field City. Did you mean city?
         shop    | city>5                            | The field city is a text, such as 'a=b+c'
@@ -87,9 +87,15 @@ public final class SearchCases {
         shop    | sum=5 or sum=12.5 'York'          | 1         | --where=sum=5 or sum=12.5 | --grep=York
         shop    | city='Oslo or sum=5'              | -
         shop    | sum=1 or sum=2 or sum=3 or sum=4 or sum=5 or sum=6 or sum=7 or sum=8 or sum=9 or sum=10 or sum=20 | 0 2
-        films   | title=Dead or Alive               | 0
-        films   | title=Dead or Alive and state=OR  | 0
-        films   | title=Dead or Alive or title=Dead | 0 1
+        films   | title=Dead or Alive               | - ! For one value, write title='Dead or Alive'
+        films   | title='Dead or Alive' and state=OR | 0
+        films   | title='Dead or Alive' or title=Dead | 0 1
+        films   | title=Dead*                       | 0 1
+        films   | title=*r Al*                      | 0
+        films   | title!=*Alive and state=W*        | 1
+        films   | title='Dead*'                     | -
+        films   | key=k*                            | 0 1
+        films   | month=2022-05                     | 1
         films   | state = OR or state = WA          | 0 1
         films   | state = OR or absent = 1          | 0 ~ No recent record has the field absent.
         films   | state = OR and month<2022-05      | 0
@@ -147,11 +153,12 @@ public final class SearchCases {
         rows    | 'Origin State'=Texas              | 0 3       | --where=Origin State=Texas
         rows    | b=2 and Cost ($)>7                | 3
         rows    | 'Origin State'=New York and b=1   | 1         | --where=Origin State=New York and b=1
-        rows    | 'Origin State'=Trinidad and Tobago | 2         | --where=Origin State=Trinidad and Tobago
+        rows    | 'Origin State'='Trinidad and Tobago' | 2       | --where=Origin State='Trinidad and Tobago'
         rows    | b=1 and Origin State=Texas        | 0
         rows    | 'Origin State'=New Mexico         | -         | --where=Origin State=New Mexico
         rows    | 'Cost ($)'>=7                     | 2 3       | --where=Cost ($)>=7
-        rows    | at>2026-05-20 and at<2026-05-21   | 0 1 ~ To begin after that day, write at>=2026-05-21
+        rows    | at>2026-05-20                     | 2
+        rows    | at=2026-05-20                     | 0 1
         rows    | at>=2026-05-20 12:00+02:00        | 1 2
         rows    | at=2026-05-20T08:15:00.000Z       | 0
         rows    | 'order paid'                      | 0         | --grep=order paid
@@ -175,15 +182,14 @@ public final class SearchCases {
         paid    | value>80                          | write value.value>80
         paid    | value!=90                         | 0 1 2 3 4 ~ write value.value!=90
         paid    | value.value>80                    | 0
-        paid    | city=Oslo or Bergen               | write city=Oslo or city=Bergen
+        paid    | city=Oslo or Bergen               | - ! write city=Oslo or city=Bergen
         paid    | city='Oslo or Bergen'             | -
-        paid    | ctiy=Oslo or Bergen               | Did you mean city?
-        paid    | city=Paris or city=Oslo OR Bergen | 2 ~ or city=Bergen
-        paid    | city!=Oslo or Bergen              | 0 1 2 3 4 ~ write city!=Oslo and city!=Bergen
-        paid    | sent<=2022                        | 0 ~ means sent<=2022-01-01. To include the whole year, write sent<2023
-        paid    | sent>2022-12                      | 2 3 ~ write sent>=2023-01
-        paid    | sent=2022                         | Write sent>=2022 and sent<2023
-        paid    | sent!=2022-06                     | 0 1 2 3 4 ~ Write sent<2022-06 or sent>=2022-07
+        paid    | city=Paris or city=Oslo OR Bergen | - ! OR city=Bergen
+        paid    | city!=Oslo or Bergen              | - ! write city!=Oslo and city!=Bergen
+        paid    | sent<=2022                        | 0 1 2
+        paid    | sent>2022-12                      | 3
+        paid    | sent=2022                         | 1 2
+        paid    | sent!=2022-06                     | 0 2 3 4
         paid    | sent<=2022-06-15                  | 0 1
         paid    | sent<2023                         | 0 1 2
         paid    | city=Oslo and 'in or out'=out     | 3
@@ -192,7 +198,12 @@ public final class SearchCases {
         cases   | borough=Croydon and n!=5          | 0 ~ Name each spelling
         cases   | borough=Croydon or borough=CROYDON | 0 1
         cases   | borough=Brent                     | 2
-        lines   | level=error                       | Their values are not JSON objects.
+        lines   | level=error                       | 1 2
+        lines   | status>=500 and path=/api/*       | 3
+        lines   | url=/a?ids=1,2&sort=asc           | 1
+        lines   | type=text/html; charset=utf-8     | 1
+        lines   | error.*full                       | For a regular expression | --grep=error.*full
+        banners | level=error                       | Their values are neither JSON objects nor in a known format.
         longs   | key=42                            | base64:AAAAAAAAACo=
         longs   | key=-2                            | base64://////////4=
         longs   | key=base64:AAAAAAAAACo=           | 0
@@ -224,7 +235,7 @@ public final class SearchCases {
                 json("{'city':'Oslo','sum':5,'paid':true,'user':{'id':7}}"),
                 json("{'city':'New York','sum':12.5,'paid':false,'user':{'id':'7'}}"),
                 json("{'city':'Oslo','sum':20,'paid':null,'user':{'id':1234567890123456789}}"),
-                text("city=Oslo"),
+                text("town=Oslo"),
                 json("{'city':'a=b+c','paid':'true','user':{'id':1234567890123456788},'key':1}"));
         String row = "{'Origin State':'%s','price':'%s','b':'%s','zip':'%s','sent':'%s','Cost ($)':'%s','at':'%s',"
                 + "'note':'%s'}";
@@ -296,7 +307,14 @@ public final class SearchCases {
                 json("{'borough':'Croydon','n':1,'note':'Ä \\'b\\' *'}"),
                 json("{'borough':'CROYDON','n':2,'note':'ä \\'B\\' *'}"),
                 json("{'borough':'Brent','n':3,'note':''}"));
-        create(post, "lines", text("12:00 level=error"));
+        create(
+                post,
+                "lines",
+                text("Starting the shop"),
+                text("level=error url=/a?ids=1,2&sort=asc type=\\'text/html; charset=utf-8\\'"),
+                text("2026-05-20T10:00:00.000Z\\tr1\\tINFO\\t{\\'level\\':\\'error\\'}\\n"),
+                text("10.0.0.1 - - [20/May/2026:10:00:00 +0000] \\'GET /api/a HTTP/1.1\\' 502 12"));
+        create(post, "banners", text("Starting the shop"), text("12:00 took 5 ms"));
         create(post, "nothing");
         create(post, "longs");
         // The second key begins like the id of the schema above.

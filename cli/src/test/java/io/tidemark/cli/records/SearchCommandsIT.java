@@ -169,7 +169,6 @@ class SearchCommandsIT {
                 "order<=2022", "",
                 "order=1234 or sise=1", "Did you mean size?",
                 "order=1234 or size>1", "left out",
-                "size!=S or M", "For several values",
                 "size!=5", "such as \"n/a\"");
         try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
             List<String> searches = new CopyOnWriteArrayList<>();
@@ -256,10 +255,6 @@ class SearchCommandsIT {
         city!=office                | and not with the field office
         amount>750 and city=Oslo    | 1 record was left out
         city=Paris or ctiy=Oslo     | Did you mean city?
-        city=Oslo or Bergen         | or city=Bergen
-        sent<=2022                  | sent<2023
-        city=Oslo and in or out=out | city=Oslo and "in or out"=out
-        city=Oslo or in or out=out  | city=Oslo or "in or out"=out
         """)
     void pipeGetsOneLineOnStandardErrorAndStatusZero(String where, String line) {
         for (String command : List.of("read", "histogram")) {
@@ -296,10 +291,44 @@ class SearchCommandsIT {
                 .contains("a point is always the decimal mark");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"amount>5 and in or out=out", "city=Oslo and in or out=out"})
+    void nameWithOrIsRefusedWithAdvice(String where) {
+        assertThat(run("read", "paid", "--where=" + where).err()).contains("needs double quotes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "histogram", "stats"})
+    void textThatMightMatchFailsTheCommandAfterItsResultsUntilItIsParsed(String command) {
+        CommandResult unparsed = run(command, "banners", "--where=ms>1");
+        CommandResult parsed = run(command, "banners", "--where=ms>1", "--parse=<_> took <ms> ms");
+
+        assertThat(unparsed.status()).isOne();
+        assertThat(unparsed.err()).contains("1 record", "12:00 took 5 ms", "--parse");
+        assertThat(parsed.status()).isZero();
+        assertThat(parsed.out()).isNotEqualTo(unparsed.out());
+        assertThat(run(command, "banners", "--where=ms>1", "--parse=none").status())
+                .isZero();
+        assertThat(run(command, "banners", "--parse=nginx").status()).isEqualTo(2);
+    }
+
     @Test
-    void nameWithOrBehindABoundIsRefusedWithAdvice() {
-        assertThat(run("read", "paid", "--where=amount>5 and in or out=out").err())
-                .contains("needs double quotes");
+    void parseReachesGroupsAndSums() {
+        assertThat(run("stats", "banners", "--parse=<at> took <ms> ms", "--group-by=at", "--sum=ms", "--format=csv")
+                        .out())
+                .contains("12:00,5");
+        assertThat(run("stats", "lines", "--group-by=path", "--sum=bytes", "--format=csv")
+                        .out())
+                .contains("/api/a,12");
+        assertThat(run("stats", "banners", "--sum=ms").status()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "tail"})
+    void regexAndExcludeSelectLinesAndAnEmptyGrepPointsToRegex(String command) {
+        assertThat(offsets(run(command, "lines", "--regex=ERROR|shop", "-i", "--exclude=html", "--exclude=x1")))
+                .isEqualTo("0 2");
+        assertThat(run(command, "lines", "--grep=error|shop").err()).contains("use --regex");
     }
 
     @Test

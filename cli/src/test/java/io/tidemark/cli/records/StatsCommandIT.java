@@ -180,7 +180,7 @@ class StatsCommandIT {
 
         assertThat(result.status()).isOne();
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("\"1,200\" in value.n", "Add --decimal-mark point");
+        assertThat(result.err()).contains("\"1,200\" in n", "Add --decimal-mark point");
         assertThat(stats("amounts --sum n --decimal-mark point").out()).isEqualTo("{\"sum_n\":1205}\n");
         assertThat(stats("amounts --sum n --decimal-mark comma").out()).isEqualTo("{\"sum_n\":6.2}\n");
     }

@@ -99,6 +99,30 @@ public final class Query {
         return only("search", text);
     }
 
+    /** Works like {@link #search}, with a regular expression in the syntax of RE2, such as "(?i)error|fatal". */
+    public Query regex(String pattern) {
+        return only("regex", given(pattern, "regex"));
+    }
+
+    /** Leaves out the records in which {@link #search} would find one of these texts, or one of an earlier call. */
+    public Query exclude(String... texts) {
+        return withAll("exclude", texts);
+    }
+
+    /**
+     * Says how values that are not JSON have fields, in place of the formats "lambda", "logfmt" and "access".
+     *
+     * @param formats such names, "json", "none", or patterns such as {@code "<_> job <name> took <ms> ms"}
+     */
+    public Query parse(String... formats) {
+        return withAll("parse", formats);
+    }
+
+    private Query withAll(String list, String... texts) {
+        return with(copy -> Stream.of(given(texts, list))
+                .forEach(text -> copy.selection.withArrayProperty(list).add(given(text, list))));
+    }
+
     /** To replace the first value would select records that it has left out. */
     private Query only(String field, Object value) {
         JsonNode json = value instanceof JsonNode node ? node : Json.MAPPER.valueToTree(value);

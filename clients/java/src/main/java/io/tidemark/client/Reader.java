@@ -165,7 +165,6 @@ final class Reader implements Iterator<TopicRecord> {
             long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
-        requireDecimalMark(fetched.fields());
         Warnings.ifUncompared(start, fetched.fields().path("uncompared"));
         if (fetched.fields().has("end_offsets")) {
             heldBack = fetched.heldBack();
@@ -190,14 +189,6 @@ final class Reader implements Iterator<TopicRecord> {
         // each later step of a scroll would fetch a full page again.
         boolean hasLimit = (skipped == 0 || start.isBackward()) && wanted <= Integer.MAX_VALUE;
         return hasLimit ? request.put("limit", Math.max(wanted, skipped)) : request;
-    }
-
-    static void requireDecimalMark(JsonNode page) {
-        if (page.path("uncompared").has("needs_decimal_mark")) {
-            throw new TidemarkException("What " + page.at("/uncompared/example/value") + " in "
-                    + page.at("/uncompared/example/field").asText() + " means depends on the decimal mark."
-                    + " Add decimalMark(\"point\") for numbers such as 1,200.5, or \"comma\" for 1.200,5.");
-        }
     }
 
     private void lose(Cursor start, int partition, long from, long to, String reason) {

@@ -223,11 +223,6 @@ public final class Topic {
         query.requireWhole("stats");
         StatsRead.Caller caller = new StatsRead.Caller() {
             @Override
-            public void requireDecimalMark(JsonNode page) {
-                Reader.requireDecimalMark(page);
-            }
-
-            @Override
             public RuntimeException tooManyGroups(String advice) {
                 return new TidemarkException(advice + "maxGroups.");
             }

@@ -29,6 +29,15 @@ final class Warnings {
             return;
         }
         JsonNode example = uncompared.path("example");
+        if (example.path("expected").asText().equals("fields")) {
+            String search =
+                    "In " + start.topic() + ", the read leaves out records that might match, but could not be parsed";
+            once(
+                    search,
+                    search + ": " + uncompared.path("count") + " so far, such as " + example.path("value")
+                            + ". Give their format with parse.");
+            return;
+        }
         String mark = start.query().path("decimal_mark").asText("");
         String search = "In " + start.topic() + ", the filters on "
                 + example.path("field").asText() + (mark.isEmpty() ? "" : " with a decimal " + mark);

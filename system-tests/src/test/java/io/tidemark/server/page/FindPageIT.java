@@ -447,14 +447,11 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
-    void uncomparedRecordsStandBesideTheCountUntilTheMarkIsNamed() throws IOException {
+    void searchAsksForTheDecimalMarkAndThenCountsUncomparedRecords() throws IOException {
         open(ADMIN, "topics/paid?search=amount%3E750");
-        user.sees(CAPTION, "1 matching record (3 more could not be compared)");
-        user.sees(STATUS, "1 matching record (3 more could not be compared)");
-        user.sees(".uncompared", "such as \"800,50\" in amount");
-        user.looksAt("uncompared");
-        user.click("Export CSV");
-        user.sees(".export", "The export failed. Whether \"1,200\" in amount matches depends on the decimal mark");
+        user.sees(STATUS, "in amount means depends on the decimal mark");
+        user.sees(".uncompared:not([hidden]) label:not([hidden])", "Decimal mark");
+        user.looksAt("decimal-mark");
 
         browser.run(
                 "(e => { e.value = 'point'; e.dispatchEvent(new Event('change')); })(document.querySelector('.uncompared select'))");
@@ -464,6 +461,23 @@ class FindPageIT extends PageWithLogins {
         user.sees(STATUS, "2 matching records (2 more");
         open(ADMIN, "topics/paid?search=amount%3E1.200&decimal_mark=comma");
         user.sees(STATUS, "a point is always the decimal mark");
+    }
+
+    @Test
+    void moreOptionsParseLinesAndSelectByRegexAndExclusion() throws IOException {
+        open(ADMIN, "topics/banners?search=ms%3E1");
+        user.sees(".uncompared", "could not be parsed, such as \"12:00 took 5 ms\"");
+
+        open(ADMIN, "topics/banners?search=ms%3E1&parse=%3C_%3E+took+%3Cms%3E+ms");
+        seesOffsets("1");
+        user.looksAt("parse");
+
+        open(ADMIN, "topics/lines?order=time&search=error%7Cshop&exclude=html");
+        user.sees(HINTS, "choose \"Regular expression\"");
+        user.click("Regular expression");
+        seesOffsets("0 2");
+        user.sees(CAPTION, "2 matching records");
+        user.looksAt("regex");
     }
 
     @Test

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
+import io.tidemark.client.page.UncomparedSum;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -201,14 +202,7 @@ final class SplitMerge {
 
     private void open(JsonNode page) {
         isInLoss = false;
-        if (page.has("uncompared")) {
-            long count = fields.at("/uncompared/count").asLong()
-                    + page.at("/uncompared/count").asLong();
-            if (!fields.has("uncompared") || page.path("uncompared").has("needs_decimal_mark")) {
-                fields.set("uncompared", page.path("uncompared").deepCopy());
-            }
-            fields.withObjectProperty("uncompared").put("count", count);
-        }
+        UncomparedSum.of(fields).plus(page).writeTo(fields);
     }
 
     private void addLoss(JsonNode loss) {

@@ -1,11 +1,11 @@
 package io.tidemark.client.stats;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.Group;
 import io.tidemark.client.Stats;
 import io.tidemark.client.page.Page;
+import io.tidemark.client.page.UncomparedSum;
 import io.tidemark.client.split.SplitPages;
 import io.tidemark.client.split.SplitScheduler.Progress;
 import io.tidemark.client.transport.Cluster;
@@ -34,13 +34,10 @@ public final class StatsRead {
     private final Map<List<JsonNode>, GroupSums> groups = new HashMap<>();
     private final Map<String, Long> withoutNumber = new HashMap<>();
     private long chars;
-    private long uncompared;
-    private JsonNode example = MissingNode.getInstance();
+    private UncomparedSum uncompared = UncomparedSum.NONE;
 
     /** The client or the command, each with the names of its own options. Any thread can call it. */
     public interface Caller {
-        void requireDecimalMark(JsonNode page);
-
         /** @param advice lacks only the name of the option at its end */
         RuntimeException tooManyGroups(String advice);
 
@@ -94,9 +91,7 @@ public final class StatsRead {
     private synchronized Page add(byte[] answer) {
         Page page = Page.parse(answer).orElseThrow(api::strangeAnswer);
         ObjectNode fields = (ObjectNode) page.fields();
-        caller.requireDecimalMark(fields);
-        example = uncompared == 0 ? fields.at("/uncompared/example") : example;
-        uncompared += fields.at("/uncompared/count").asLong();
+        uncompared = uncompared.plus(fields);
         for (int i = 0; i < fields.path("without_number").size(); i++) {
             withoutNumber.merge(
                     request.at("/stats/numbers/" + i).asText(),
@@ -138,6 +133,10 @@ public final class StatsRead {
         return withoutNumber.getOrDefault(field, 0L);
     }
 
+    public synchronized UncomparedSum uncompared() {
+        return uncompared;
+    }
+
     private void warnIfEmpty(String list, BiPredicate<Group, String> has) {
         for (JsonNode field : request.path("stats").path(list)) {
             if (groups.values().stream().anyMatch(group -> group.count() > 0)
@@ -148,8 +147,13 @@ public final class StatsRead {
     }
 
     private synchronized Stats answer(Map<Integer, Long> heldBack) {
-        if (uncompared > 0) {
-            caller.warn(uncompared + (uncompared == 1 ? " record has" : " records have")
+        JsonNode example = uncompared.example();
+        String records = uncompared.count() + (uncompared.count() == 1 ? " record has" : " records have");
+        if (uncompared.hasUnparsed()) {
+            caller.warn(records + " a text that might count, but that no format of parse fits, such as "
+                    + example.path("value") + ".");
+        } else if (uncompared.count() > 0) {
+            caller.warn(records
                     + " a value that could not be added or compared, such as " + example.path("value") + " in "
                     + example.path("field").asText() + ". A sum takes only numbers, and a record counts only if it"
                     + " meets the conditions. To see such values, group by that field, or ask for its last value.");
@@ -158,6 +162,6 @@ public final class StatsRead {
         warnIfEmpty("numbers", (group, field) -> group.numbers(field).isPresent());
         warnIfEmpty("last", (group, field) -> !group.last(field).isNull());
         return new Stats(
-                List.copyOf(groups.values().stream().sorted(GroupSums.ORDER).toList()), uncompared, heldBack);
+                List.copyOf(groups.values().stream().sorted(GroupSums.ORDER).toList()), uncompared.count(), heldBack);
     }
 }

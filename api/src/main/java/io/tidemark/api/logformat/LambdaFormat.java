@@ -1,0 +1,110 @@
+package io.tidemark.api.logformat;
+
+import static java.util.Map.entry;
+
+import io.tidemark.api.logformat.ParsedLine.Field;
+import io.tidemark.common.Bytes;
+import io.tidemark.common.TwoWaySearch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The format {@code lambda}: the lines of the platform, and those with the prefix of the Node.js or Python runtime. */
+final class LambdaFormat implements LogFormat {
+    private static final LinePattern NODE =
+            LinePattern.compile("<lambda.time>\\t<lambda.request_id>\\t<lambda.level>\\t<*json>");
+    private static final LinePattern PYTHON =
+            LinePattern.compile("[<lambda.level>]\\t<lambda.time>\\t<lambda.request_id>\\t<*json>");
+
+    private static final Set<Bytes> LEVELS =
+            bytes("TRACE", "DEBUG", "INFO", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL");
+
+    /** A zero stands for any digit. */
+    private static final String TIME = "0000-00-00T00:00:00";
+
+    private static final Set<Bytes> PLATFORM_TYPES = bytes("START", "END", "REPORT");
+    private static final Bytes FIRST_LABEL = Bytes.utf8(" RequestId: ");
+    private static final TwoWaySearch LABEL_END = new TwoWaySearch(Bytes.utf8(": "));
+    private static final Set<Bytes> UNITS = bytes("ms", "MB");
+
+    /** Which of these a REPORT line has depends on the invocation, so no list of patterns would cover them. */
+    private static final Map<String, String> LABELS = Map.ofEntries(
+            entry("RequestId", "lambda.request_id"),
+            entry("Version", "lambda.version"),
+            entry("Duration", "lambda.duration_ms"),
+            entry("Billed Duration", "lambda.billed_duration_ms"),
+            entry("Memory Size", "lambda.memory_size_mb"),
+            entry("Max Memory Used", "lambda.max_memory_used_mb"),
+            entry("Init Duration", "lambda.init_duration_ms"),
+            entry("Restore Duration", "lambda.restore_duration_ms"),
+            entry("Billed Restore Duration", "lambda.billed_restore_duration_ms"),
+            entry("Status", "lambda.status"),
+            entry("Error Type", "lambda.error_type"),
+            entry("XRAY TraceId", "lambda.xray_trace_id"));
+
+    private static Set<Bytes> bytes(String... texts) {
+        return Stream.of(texts).map(Bytes::utf8).collect(Collectors.toUnmodifiableSet());
+    }
+
+    @Override
+    public Optional<ParsedLine> parse(Bytes line) {
+        if (Ascii.isDigit(Ascii.at(line, 0))) {
+            return isTime(line) ? NODE.parse(line).filter(LambdaFormat::hasPrefix) : Optional.empty();
+        }
+        if (Ascii.at(line, 0) == '[') {
+            return PYTHON.parse(line).filter(LambdaFormat::hasPrefix);
+        }
+        return platformLine(line);
+    }
+
+    /** Other programs also begin their lines with three words and tabs. */
+    private static boolean hasPrefix(ParsedLine line) {
+        return isTime(line.valueOf("lambda.time")) && LEVELS.contains(line.valueOf("lambda.level"));
+    }
+
+    private static boolean isTime(Bytes text) {
+        for (int i = 0; i < TIME.length(); i++) {
+            int found = Ascii.at(text, i);
+            if (TIME.charAt(i) == '0' ? !Ascii.isDigit(found) : found != TIME.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Reads the type, and then parts such as {@code Billed Duration: 3 ms}. */
+    private static Optional<ParsedLine> platformLine(Bytes line) {
+        int typeEnd = Ascii.afterWord(line, 0);
+        if (!Ascii.hasAt(line, typeEnd, FIRST_LABEL) || !PLATFORM_TYPES.contains(line.slice(0, typeEnd))) {
+            return Optional.empty();
+        }
+        List<Field> fields = new ArrayList<>(List.of(new Field("lambda.type", line.slice(0, typeEnd))));
+        int at = Ascii.afterSpaces(line, typeEnd);
+        while (at < line.size()) {
+            int labelLength = LABEL_END.indexIn(line.part(at, line.size()));
+            if (labelLength < 0 || fields.size() > LABELS.size() + 1) {
+                return Optional.empty();
+            }
+            int from = Ascii.afterSpaces(line, at + labelLength + 1);
+            Bytes value = wordAt(line, from);
+            String name = LABELS.get(line.slice(at, labelLength).utf8());
+            if (name != null) {
+                fields.add(new Field(name, value));
+            }
+            at = Ascii.afterSpaces(line, from + value.size());
+            Bytes unit = wordAt(line, at);
+            if (UNITS.contains(unit)) {
+                at = Ascii.afterSpaces(line, at + unit.size());
+            }
+        }
+        return Optional.of(new ParsedLine(fields, Optional.empty()));
+    }
+
+    private static Bytes wordAt(Bytes line, int from) {
+        return line.slice(from, Ascii.afterWord(line, from) - from);
+    }
+}

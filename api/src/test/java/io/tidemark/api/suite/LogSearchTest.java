@@ -1,0 +1,295 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests searches in the lines that services log. In JSON, ' stands for ". */
+abstract class LogSearchTest {
+    private static final String TOPIC = TOPICS + "/logs";
+    private static final String NODE = "2026-05-20T10:00:00.000Z\tr1\t";
+    private static final String ACCESS = "10.0.0.1 - - [20/May/2026:10:00:00 +0000] ";
+
+    private static final List<String> LINES = List.of(
+            /* 0 */ "{'level':'error','status':500,'url':'/api/a'}",
+            /* 1 */ NODE + "INFO\t{'level':'error','user':{'id':7},'url':'/health'}\n",
+            /* 2 */ "[ERROR]\t2026-05-20T10:00:00.000Z\tr2\tpayment failed\n",
+            /* 3 */ "REPORT RequestId: r1\tDuration: 102.25 ms\tBilled Duration: 103 ms\t\n",
+            /* 4 */ "level=error msg='disk full' status=503 url=/api/b",
+            /* 5 */ ACCESS + "'GET /api/c HTTP/1.1' 502 12 '-' 'curl/8'",
+            /* 6 */ ACCESS + "'GET /health HTTP/1.1' 200 - '-' 'probe'",
+            /* 7 */ "java.lang.IllegalStateException: error\n\tat Items.load(Items.java:7)",
+            /* 8 */ "10:00 FATAL job backup took 30 ms",
+            /* 9 */ "{'level':'info','status':200,'url':null}");
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient();
+
+    @BeforeEach
+    void createTopic() {
+        AwkwardRecords.createTopic(api.tidemark(), "logs");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        'where':'level=error'                                      ~ 0 1 4
+        'where':'level!=error'                                     ~ 9
+        'where':'lambda.level=ERROR'                               ~ 2
+        'where':'lambda.level=INFO and user.id=7'                  ~ 1
+        'where':'message=payment failed'                           ~ 2
+        'where':'lambda.duration_ms>100'                           ~ 3
+        'where':'status>=500'                                      ~ 0 4 5
+        'where':'status=502 or msg=disk full'                      ~ 4 5
+        'where':'value=*payment*'                                  ~ 2
+        'where':'level=error','parse':'none'                       ~ 0
+        'where':'level=error','parse':['json','none']              ~ 0 1
+        'where':'ms>5','parse':['<_> took <ms> ms','lambda']       ~ 8
+        'where':'url=/api/*'                                       ~ 0 4
+        'where':'url=/api/* or path=/api/*'                        ~ 0 4 5
+        'where':'url!=/api/*'                                      ~ 1
+        'where':'url=\\'/api/*\\''                                 ~ ``
+        'where':'url=/API/*','where_ignore_case':true              ~ 0 4
+        'where':'url=*'                                            ~ 0 1 4
+        'where':'url=/*a*h'                                        ~ 1
+        'where':'url=/api/a*a'                                     ~ ``
+        'where':'status=5*'                                        ~ 0 4 5
+        'regex':'FATAL|failed'                                     ~ 2 8
+        'regex':'fatal|FAILED','ignore_case':true                  ~ 2 8
+        'regex':'(fatal|ᲀ|ü) JOB','ignore_case':true               ~ 8
+        'regex':'^\\\\tat .*\\\\d\\\\)$'                           ~ 7
+        'regex':'failed$'                                          ~ 2
+        'exclude':'r'                                              ~ 8
+        'search':'error','exclude':['/health','Exception']         ~ 0 4
+        'regex':'HTTP/1.[01]','exclude':'PROBE','ignore_case':true ~ 5
+        """)
+    void readSplitsAndHistogramSelectTheSameLines(String fields, String offsets) {
+        append(LINES);
+
+        assertSelects(fields, offsets, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        level=error  ~ {'level':'error','msg':'cut of               ~ 1
+        level=error  ~ {'level':'error','msg':oops}                 ~ 1
+        level=error  ~ 10:00 INFO {'level':'error'}                 ~ 1
+        level=error  ~ 10:00 level=error                            ~ 1
+        level=error  ~ #{ level: "error" }                          ~ 1
+        level=error  ~ #{'level':'error','msg':'cut of              ~ 1
+        level=error  ~ \u001b[36mlevel\u001b[0m=error               ~ 1
+        level=error  ~ 10:00 level=info                             ~ 0
+        level=error  ~ multilevel error                             ~ 0
+        level=error  ~ #{'level':'info','msg':'level error'}        ~ 0
+        level!=error ~ 10:00 level=info                             ~ 1
+        status>=500  ~ { status: 503 }                              ~ 1
+        status>=500  ~ {'status':503,oops}                          ~ 1
+        status>=500  ~ {'status':200,oops}                          ~ 0
+        status=500   ~ 10:00 status 200                             ~ 0
+        status=1200  ~ 10:00 status 1,200                           ~ 1
+        url=/api/*   ~ 10:00 url /api/a                             ~ 1
+        url=/api/*   ~ 10:00 url /health                            ~ 0
+        user.id=7    ~ 10:00 id 7                                   ~ 0
+        a=x and b=y  ~ 10:00 a=x                                    ~ 0
+        """)
+    void textInNoFormatIsCountedIfItMightMatch(String where, String line, int count) {
+        append(List.of(line.replace("#", NODE + "INFO\t")));
+
+        assertSelects("'where':'" + where + "'", "", count);
+        assertSelects("'where':'" + where + "','parse':['lambda','none']", "", 0);
+    }
+
+    @Test
+    void unparsedTextIsTheExampleAlsoAfterAValueThatIsNoNumber() {
+        append(List.of("{'ms':'n/a'}", "took 5 ms\n"));
+
+        assertThat(read("'where':'ms>1'").json().path("uncompared"))
+                .hasToString(json("{'count':2,'example':{'field':'value','value':'took 5 ms','expected':'fields'}}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        sent=2026-05-20                      | 1 2 3
+        sent!=2026-05-20                     | 0 4 5
+        sent<=2026-05-20                     | 0 1 2 3
+        sent>2026-05-20                      | 4 5
+        sent<2026-05-20                      | 0
+        sent>=2026-05-20                     | 1 2 3 4 5
+        sent>=2026-05-20 and sent<=2026-05   | 1 2 3 4
+        sent=2026-05                         | 0 1 2 3 4
+        sent!=2026-05                        | 5
+        sent>2026-05                         | 5
+        sent=2026                            | 0 1 2 3 4
+        sent<=2026                           | 0 1 2 3 4
+        sent=2026-05-20T00:00Z               | 1
+        """)
+    void dateMonthAndYearStandForTheirWholeSpan(String where, String offsets) {
+        append(List.of(
+                        "2026-05-19T23:59:59.999Z",
+                        "2026-05-20",
+                        "2026-05-20 23:59:59.999",
+                        "2026-05-21T01:00+02:00",
+                        "2026-05-21T00:00:00Z",
+                        "2027-01-01")
+                .stream()
+                .map(time -> "{'sent':'" + time + "'}")
+                .toList());
+
+        assertSelects("'where':'" + where + "'", offsets, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/a?ids=1,2&sort=asc",
+                "https://example.com/a?b=1;c=2|d=3",
+                "text/html; charset=utf-8",
+                "text/html,application/xml;q=0.9,image/png;q=0.8",
+                "multipart/form-data; boundary=----x1"
+            })
+    void valueWithOneReadingNeedsNoQuotes(String value) {
+        append(List.of("{'v':'" + value + "','n':1}", "{'v':'" + value + "','n':2}", "{'v':'text/html','n':1}"));
+
+        assertSelects("'where':'v=" + value + " and n=1'", "0", 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        city=Oslo or Bergen        ~ write city=Oslo or city=Bergen. For one value, write city='Oslo or Bergen'
+        city!=Oslo OR Bergen       ~ write city!=Oslo and city!=Bergen
+        tags=a and b and n=1       ~ write tags=a and tags=b
+        key=a or b                 ~ read once for each key
+        url=/a?b=1, status=500     ~ is unclear
+        url=/a?b=1&&status=500     ~ is unclear
+        type=text/html; status=500 ~ is unclear
+        a=1; charset=utf-8         ~ is unclear
+        """)
+    void valueWithTwoReadingsIsRefusedByName(String where, String advice) {
+        JsonNode error = read("'where':'" + where + "'").json();
+
+        assertThat(error.path("error_name").asText()).isEqualTo("INVALID_CONDITION");
+        assertThat(error.path("message").asText()).contains(json(advice));
+    }
+
+    @Test
+    void decimalMarkThatWouldDecideIsRefusedByName() {
+        append(List.of("amount=1,200"));
+
+        for (HttpAnswer answer : List.of(
+                read("'where':'amount>100'"),
+                read("'stats':{'numbers':['amount']}"),
+                api.get(TOPIC + "/histogram?where=amount%3E100"))) {
+            assertThat(answer.status()).isEqualTo(400);
+            assertThat(answer.text())
+                    .contains(json("'error_name':'DECIMAL_MARK_NEEDED','field':'amount','value':'1,200'"));
+        }
+        assertSelects("'where':'amount>100','decimal_mark':'point'", "0", 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        'parse':'nginx'           ~ parse is wrong
+        'regex':'(a'              ~ regex is wrong: missing closing )
+        'regex':'(?=a)'           ~ RE2 has no lookahead
+        'regex':'(a{900}){900}'   ~ too large
+        'regex':''                ~ regex is empty
+        'exclude':['a','']        ~ none may be empty
+        """)
+    void wrongParameterIsRefusedWithAdvice(String fields, String advice) {
+        HttpAnswer answer = read(fields);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("message").asText()).contains(advice);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'parse':'logfmt'", "'regex':'e.r'", "'exclude':'x'"})
+    void tokenFitsOnlyItsFormatsAndTexts(String other) {
+        append(LINES);
+        String query = "'where':'level=error','search':'e','limit':1";
+        JsonNode token = read(query).json().path("next_page_token");
+
+        assertThat(read(query + ",'page_token':" + token + "," + other).text()).contains("PAGE_TOKEN_REFUSED");
+    }
+
+    @Test
+    void routeOfAPartitionTakesRegexAndExclude() {
+        append(LINES);
+
+        assertThat(offsets(api.get(TOPIC + "/partitions/0/records?offset=0&regex=HTTP.1&exclude=probe")
+                        .json()))
+                .containsExactly("5");
+    }
+
+    private void assertSelects(String fields, String offsets, int uncompared) {
+        List<String> found = new ArrayList<>();
+        int counted = 0;
+        String token = "";
+        do {
+            JsonNode page = page(fields + ",'limit':2,'page_token':'" + token + "'");
+            found.addAll(offsets(page));
+            counted += page.at("/uncompared/count").asInt();
+            token = page.path("next_page_token").asText();
+        } while (!token.isEmpty());
+        List<String> inSplits = page(fields + ",'split_bytes':1")
+                .path("splits")
+                .valueStream()
+                .flatMap(split -> offsets(page(fields + ",'page_token':" + split.path("page_token"))).stream())
+                .toList();
+        JsonNode histogram =
+                api.get(TOPIC + "/histogram?buckets=1&" + asQuery(fields)).json();
+
+        assertThat(String.join(" ", found)).isEqualTo(offsets);
+        assertThat(inSplits).isEqualTo(found);
+        assertThat(histogram.at("/data/0/at_least").asInt()).isEqualTo(found.size());
+        assertThat(List.of(counted, histogram.at("/uncompared/count").asInt())).containsOnly(uncompared);
+    }
+
+    private static String asQuery(String fields) {
+        return ((ObjectNode) StrictJsonMapper.read(json("{" + fields + "}")))
+                .propertyStream()
+                .map(field -> field.getKey() + "="
+                        + URLEncoder.encode(
+                                field.getValue().isTextual()
+                                        ? field.getValue().asText()
+                                        : field.getValue().toString(),
+                                UTF_8))
+                .collect(Collectors.joining("&"));
+    }
+
+    private static List<String> offsets(JsonNode page) {
+        return page.path("data").findValuesAsText("offset");
+    }
+
+    private JsonNode page(String fields) {
+        HttpAnswer answer = read(fields);
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        return answer.json();
+    }
+
+    private HttpAnswer read(String fields) {
+        return api.post(TOPIC + "/records:read", json("{" + fields + "}"));
+    }
+
+    private void append(List<String> lines) {
+        lines.forEach(line -> AwkwardRecords.append(api.tidemark(), "logs", json(line)));
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+}
