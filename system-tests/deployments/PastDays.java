@@ -1,4 +1,4 @@
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
@@ -80,7 +80,7 @@ public final class PastDays {
     }
 
     private static void join(TestEnvironment past) {
-        Tidemark log = past.process();
+        TestProcess log = past.process();
         int joins = 0;
         for (int run = 0; run < 7; run++) {
             MaintenanceReport report = log.maintain(MaintenanceRequest.due(BUDGET));

@@ -41,7 +41,7 @@ class SpringListenerTest {
 
     @Test
     void librariesOfTheServerAreNotOnTheClassPath() {
-        for (String name : List.of("io.tidemark.Tidemark", "io.vertx.core.Vertx", "org.slf4j.simple.SimpleLogger")) {
+        for (String name : List.of("io.tidemark.TidemarkServices", "io.vertx.core.Vertx", "org.slf4j.simple.SimpleLogger")) {
             assertThrows(ClassNotFoundException.class, () -> Class.forName(name));
         }
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * Settings of a {@link Tidemark} instance.
+ * Settings of the {@link TidemarkServices} of a process.
  *
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions, like Kafka's
  *     {@code transaction.max.timeout.ms}
@@ -17,7 +17,7 @@ import java.util.OptionalInt;
  *     process between requests.
  * @param topicDefaults what a new topic gets if its creator does not choose
  * @param commitInterval how long a server collects the requests of Kafka clients for one write. A longer interval lowers
- *     the bill, and delays the answers. Zero writes at once. {@link Tidemark#produce} never waits for it.
+ *     the bill, and delays the answers. Zero writes at once. HTTP requests never wait for it.
  * @param promptWindow a client that keeps sending within this time after each answer does not wait for the interval
  * @param maxEarlyFlushes how often a server may write for Kafka clients between two regular writes; empty for no limit
  */

@@ -1,4 +1,4 @@
-/** The entry point of the log: {@link Tidemark}. */
+/** Connects the services of a process. Start with {@link TidemarkServices}. */
 @NullMarked
 package io.tidemark;
 

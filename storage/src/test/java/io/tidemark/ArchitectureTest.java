@@ -140,7 +140,7 @@ class ArchitectureTest {
         "api, api, io.vertx.core.Vertx",
         "api, api, io.quarkus.runtime.Startup",
         "functions, functions, io.vertx.core.Vertx",
-        "cli, cli/load, io.tidemark.Tidemark",
+        "cli, cli/load, io.tidemark.TidemarkServices",
         "cli, cli/load, io.tidemark.server.LocalServer",
         "cli, cli/load, io.tidemark.store.ItemStore",
         "cli, cli/load, software.amazon.awssdk.services.s3.S3Client",

@@ -91,12 +91,12 @@ public abstract class ConcurrentProducersAndReadersContract {
     private void run(int idempotent, int plain) throws Exception {
         int producers = idempotent + plain;
         int total = producers * appendsPerProducer();
-        Tidemark shared = process();
+        TestProcess shared = process();
         List<Map<Long, String>> seen = ConcurrentRunner.run(producers + READERS, thread -> {
             if (thread >= producers) {
                 return read(process(), total);
             }
-            Tidemark process = thread < 2 ? shared : process();
+            TestProcess process = thread < 2 ? shared : process();
             return produce(process, thread, thread < idempotent);
         });
 
@@ -112,7 +112,7 @@ public abstract class ConcurrentProducersAndReadersContract {
         }
     }
 
-    private Map<Long, String> produce(Tidemark process, int producer, boolean idempotent) {
+    private Map<Long, String> produce(TestProcess process, int producer, boolean idempotent) {
         Map<Long, String> acknowledged = new HashMap<>();
         for (int i = 0; i < appendsPerProducer(); i++) {
             String name = producer + "-" + i;
@@ -127,7 +127,7 @@ public abstract class ConcurrentProducersAndReadersContract {
         return acknowledged;
     }
 
-    private long append(Tidemark process, Bytes batch) {
+    private long append(TestProcess process, Bytes batch) {
         PartitionBatch one = new PartitionBatch(partition, batch);
         return value(process.produce(new ProduceRequest(Optional.empty(), List.of(one)))
                         .get(0))
@@ -135,7 +135,7 @@ public abstract class ConcurrentProducersAndReadersContract {
     }
 
     /** Reads in offset order until {@code total} records are read. Returns the value of each record by its offset. */
-    private Map<Long, String> read(Tidemark process, int total) {
+    private Map<Long, String> read(TestProcess process, int total) {
         Map<Long, String> read = new HashMap<>();
         long high = 0;
         while (read.size() < total) {
@@ -155,7 +155,7 @@ public abstract class ConcurrentProducersAndReadersContract {
         return read;
     }
 
-    private FetchedBatches fetch(Tidemark process, long offset) {
+    private FetchedBatches fetch(TestProcess process, long offset) {
         return (FetchedBatches) process.fetch(new FetchRequest(
                 partition,
                 offset,
@@ -165,9 +165,9 @@ public abstract class ConcurrentProducersAndReadersContract {
                 Optional.empty()));
     }
 
-    private Tidemark process() {
+    private TestProcess process() {
         RuntimeEnvironment environment = new RuntimeEnvironment(
                 Clock.systemUTC(), new SecureRandom(), duration -> LockSupport.parkNanos(duration.toNanos()), pool);
-        return new Tidemark(objects(), items(), environment);
+        return new TestProcess(objects(), items(), environment);
     }
 }

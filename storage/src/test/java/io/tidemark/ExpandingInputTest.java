@@ -40,7 +40,7 @@ final class ExpandingInputTest {
     private static final int LARGE_BYTES = 1_000_000;
 
     private final TestEnvironment world = new TestEnvironment(1);
-    private final Tidemark log = world.process();
+    private final TestProcess log = world.process();
 
     @Test
     void batchesThatGrowBeyondTheirMemoryWaitUntilTheEarlierOnesAreStored() {

@@ -167,7 +167,7 @@ final class LongReaderWaitsTest {
         assertThat(cost.roundTrips() - 2 * 80 - 1).isLessThanOrEqualTo(31);
     }
 
-    private static ConditionalWriteOutcome writeUnlessPresent(Tidemark process, TimedLog log, String key) {
+    private static ConditionalWriteOutcome writeUnlessPresent(TestProcess process, TimedLog log, String key) {
         NewRecord record = new NewRecord(1, Optional.of(Bytes.utf8(key)), Optional.empty(), List.of());
         return process.conditionalWrites()
                 .produce(

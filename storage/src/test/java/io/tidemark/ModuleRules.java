@@ -18,7 +18,8 @@ final class ModuleRules {
     private static final String VERTX = "io.vertx io.netty";
     private static final String COMMAND_LINE = "picocli io.tidemark.cli";
     private static final String LOG_ITSELF =
-            "io.tidemark.Tidemark io.tidemark.store io.tidemark.server io.tidemark.testing io.tidemark.lake"
+            "io.tidemark.TidemarkServices io.tidemark.Log io.tidemark.Consumers io.tidemark.Operations"
+                    + " io.tidemark.store io.tidemark.server io.tidemark.testing io.tidemark.lake"
                     + " software.amazon.awssdk.services";
     private static final String BEYOND_INPUT = "io.tidemark.cli.client io.tidemark.cli.load io.tidemark.cli.manage"
             + " io.tidemark.cli.records io.tidemark.cli.schemas";

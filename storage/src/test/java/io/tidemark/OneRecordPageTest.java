@@ -103,7 +103,7 @@ final class OneRecordPageTest {
     /** Lists the calls of a process that knows the topic. */
     private long lookUp(String time) {
         List<String> calls = new ArrayList<>();
-        Tidemark process = env.process(new StoreInterceptor() {
+        TestProcess process = env.process(new StoreInterceptor() {
             @Override
             public <T> T intercept(StoreCall call, Supplier<T> action) {
                 calls.add(call.toString());

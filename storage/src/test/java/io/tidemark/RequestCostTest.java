@@ -47,7 +47,7 @@ final class RequestCostTest {
     private final MeteredItemStore items = new MeteredItemStore(store.items(), meter);
     private final MeteredObjectStore objects = new MeteredObjectStore(store.objects(), meter);
     private final TopicEnvironment env = new TopicEnvironment(items, objects, 3, new Random(17), Runnable::run);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
     private int produced;
 
     @Test
@@ -147,7 +147,7 @@ final class RequestCostTest {
         VirtualTime time = new VirtualTime();
         RuntimeEnvironment environment = new RuntimeEnvironment(env.clock(), new Random(17), time, Runnable::run);
         SlowStores stores = new SlowStores(time);
-        Tidemark many = env.process(stores, environment);
+        TestProcess many = env.process(stores, environment);
         value(TopicEnvironment.produce(process, 0, plain("first", 1)));
         List<Runnable> producers = new ArrayList<>();
         for (int i = 0; i < 64; i++) {

@@ -42,7 +42,7 @@ public final class ApiFactory {
                         .add(new QueueRoutes(service).byId())
                         .add(new TableRoutes(service).byId())
                         .add(new SubscriptionRoutes(
-                                        service.tidemark().subscriptions(), service.delivery(), service.clusterId())
+                                        service.consumers().subscriptions(), service.delivery(), service.clusterId())
                                 .byId());
         };
     }

@@ -38,6 +38,6 @@ final class DeliveryRoutes {
         return ApiReply.json(
                 200,
                 DeliveryJson.acknowledged(
-                        HttpErrorConverter.valueOf(service.tidemark().queues().acknowledge(queue, all))));
+                        HttpErrorConverter.valueOf(service.consumers().queues().acknowledge(queue, all))));
     }
 }

@@ -1,7 +1,6 @@
 package io.tidemark.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.Tidemark;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
@@ -23,6 +22,8 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FetchedFromTime;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.MultiPartitionFetcher;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.record.StoredBatch;
 import java.nio.ByteBuffer;
@@ -102,26 +103,26 @@ final class FetchRoutes {
             if (fetched.nextOffset() != fetch.offset() || left.toMillis() <= 0) {
                 return reply;
             }
-            CompletableFuture<Boolean> change = nextChange(service.tidemark(), fetch, fetched, left);
+            CompletableFuture<Boolean> change = nextChange(service.log().newRecords(), fetch, fetched, left);
             return reply.followedBy(
                     change,
                     () -> change.join()
-                            ? poll(request, fetch, afterChange(service.tidemark(), fetch), encode, end)
+                            ? poll(request, fetch, afterChange(service.log().multiFetcher(), fetch), encode, end)
                             : reply);
         });
     }
 
     /** Returns a future that gives true when the partition differs from {@code seen}, or false after {@code maxWait}. */
     static CompletableFuture<Boolean> nextChange(
-            Tidemark tidemark, FetchRequest fetch, FetchedBatches seen, Duration maxWait) {
-        return tidemark.newRecords()
+            NewRecordsWatcher newRecords, FetchRequest fetch, FetchedBatches seen, Duration maxWait) {
+        return newRecords
                 .nextChange(Map.of(fetch.partition(), seen.offsets()))
                 .completeOnTimeout(false, maxWait.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Fetches after a wait. The server has just seen the head of the partition, and does not read it again. */
-    static FetchResult afterChange(Tidemark tidemark, FetchRequest fetch) {
-        return tidemark.fetchRecent(List.of(fetch), fetch.maxSizeBytes(), ByteBuffer::allocate)
+    static FetchResult afterChange(MultiPartitionFetcher fetcher, FetchRequest fetch) {
+        return fetcher.fetchRecent(List.of(fetch), fetch.maxSizeBytes(), ByteBuffer::allocate)
                 .get(0);
     }
 
@@ -165,14 +166,15 @@ final class FetchRoutes {
             return fetchAt(fetch.withOffset(resumed.or(() -> request.query().number("offset", 0, Long.MAX_VALUE))
                     .orElseThrow()));
         }
-        FetchedFromTime found = HttpErrorConverter.valueOf(service.tidemark().fetchFromTime(time.get(), fetch));
+        FetchedFromTime found =
+                HttpErrorConverter.valueOf(service.log().fetcher().fetchFromTime(time.get(), fetch));
         FetchRequest begun = fetch.withOffset(found.offset());
         boolean mustWait = found.batches().nextOffset() == found.offset() && !wait.isZero();
         return mustWait ? fetchAt(begun) : new FirstFetch(begun, found.batches());
     }
 
     private FirstFetch fetchAt(FetchRequest fetch) {
-        return new FirstFetch(fetch, service.tidemark().fetch(fetch));
+        return new FirstFetch(fetch, service.log().fetcher().fetch(fetch));
     }
 
     private static FetchRequest fetchRequest(ApiRequest request, Duration wait, long limit) {

@@ -21,7 +21,7 @@ final class GroupConfigRoutes {
     private final GroupConfigJson resources;
 
     GroupConfigRoutes(HandlerDependencies service) {
-        this.groups = service.tidemark().groups();
+        this.groups = service.consumers().groups();
         this.resources = new GroupConfigJson(service.clusterId());
     }
 

@@ -1,6 +1,12 @@
 package io.tidemark.api;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Consumers;
+import io.tidemark.Log;
+import io.tidemark.LogStores;
+import io.tidemark.Operations;
+import io.tidemark.RecordPlugins;
+import io.tidemark.TidemarkServices;
+import io.tidemark.TidemarkSettings;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -12,6 +18,7 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
@@ -33,7 +40,7 @@ import java.util.stream.Stream;
  * @param readWidth how many splits of one read a caller should send to the functions at once
  */
 public record HandlerDependencies(
-        Tidemark tidemark,
+        TidemarkServices services,
         SchemaRegistry schemas,
         String clusterId,
         Clock clock,
@@ -58,42 +65,52 @@ public record HandlerDependencies(
     }
 
     /** Creates dependencies with default time limits, and without metrics or subscription delivery. */
-    public HandlerDependencies(Tidemark tidemark, String clusterId, Clock clock) {
+    public HandlerDependencies(TidemarkServices services, SchemaRegistry schemas, String clusterId, Clock clock) {
         this(
-                tidemark,
+                services,
+                schemas,
                 clusterId,
                 clock,
                 new InvocationRunner(clock, DEFAULT_COMMIT_MARGIN, InvocationObserver.NONE),
-                DEFAULT_MAINTENANCE_MARGIN);
-    }
-
-    /** Creates dependencies with subscription delivery disabled. */
-    public HandlerDependencies(
-            Tidemark tidemark,
-            String clusterId,
-            Clock clock,
-            InvocationRunner invocations,
-            Duration maintenanceMargin) {
-        this(
-                tidemark,
-                new SchemaRegistry(tidemark.registryStore()),
-                clusterId,
-                clock,
-                invocations,
-                maintenanceMargin,
+                DEFAULT_MAINTENANCE_MARGIN,
                 SubscriberInvocationConfig.NONE,
                 () -> ReadWidth.OF_A_NEW_ACCOUNT);
+    }
+
+    /** Builds the schema registry and the services of a process on its stores. */
+    public static HandlerDependencies connect(LogStores stores, TidemarkSettings settings, String clusterId) {
+        Clock clock = stores.environment().clock();
+        SchemaRegistry schemas = new SchemaRegistry(stores.registry());
+        RecordPlugins plugins = RecordSchemas.plugins(schemas, new DeliveryFilters(schemas.lookup()), clock);
+        return new HandlerDependencies(new TidemarkServices(stores, settings, plugins), schemas, clusterId, clock);
+    }
+
+    public Log log() {
+        return services.log();
+    }
+
+    public Consumers consumers() {
+        return services.consumers();
+    }
+
+    public Operations operations() {
+        return services.operations();
+    }
+
+    public HandlerDependencies withInvocations(InvocationRunner runner, Duration newMaintenanceMargin) {
+        return new HandlerDependencies(
+                services, schemas, clusterId, clock, runner, newMaintenanceMargin, delivery, readWidth);
     }
 
     /** Returns a copy of these dependencies that uses {@code access} to invoke subscribed functions. */
     public HandlerDependencies with(SubscriberInvocationConfig access) {
         return new HandlerDependencies(
-                tidemark, schemas, clusterId, clock, invocations, maintenanceMargin, access, readWidth);
+                services, schemas, clusterId, clock, invocations, maintenanceMargin, access, readWidth);
     }
 
     public HandlerDependencies withReadWidth(ReadWidth width) {
         return new HandlerDependencies(
-                tidemark, schemas, clusterId, clock, invocations, maintenanceMargin, delivery, width);
+                services, schemas, clusterId, clock, invocations, maintenanceMargin, delivery, width);
     }
 
     /**
@@ -105,9 +122,9 @@ public record HandlerDependencies(
     OffsetLookupResult lookUp(
             TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
         ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, target, Optional.empty());
-        return HttpErrorConverter.valueOf(
-                tidemark.listOffsets(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))
-                        .get(0));
+        return HttpErrorConverter.valueOf(log().lookups()
+                .list(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))
+                .get(0));
     }
 
     /**
@@ -116,19 +133,19 @@ public record HandlerDependencies(
      * @throws io.tidemark.api.http.HttpErrorException if the topic does not exist
      */
     Topic topic(ApiRequest request) {
-        return HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
+        return HttpErrorConverter.valueOf(log().topics().describe(request.topic()));
     }
 
     /** Returns where each partition of a topic begins and ends. */
     List<PartitionOffsetsAndSize> offsetsOf(Topic topic) {
-        return tidemark.status(topic.namedPartitions()).stream()
+        return log().partitions().status(topic.namedPartitions()).stream()
                 .map(HttpErrorConverter::valueOf)
                 .toList();
     }
 
     /** Returns the pools that limit the memory of the log and of the routes. */
     public List<MemoryBudget> memoryPools() {
-        return Stream.concat(tidemark.memoryPools().stream(), Stream.of(ENCODED_RECORDS))
+        return Stream.concat(services.memoryPools().stream(), Stream.of(ENCODED_RECORDS))
                 .toList();
     }
 }

@@ -31,7 +31,7 @@ final class HistogramRoutes {
     private final SplitReplies splitReplies;
 
     HistogramRoutes(HandlerDependencies service, boolean isServer) {
-        this.ranges = service.tidemark().ranges();
+        this.ranges = service.log().ranges();
         this.schemas = service.schemas().lookup();
         this.splitReplies = new SplitReplies(service, isServer);
     }

@@ -85,7 +85,8 @@ final class OffsetLookupRoutes {
 
     private ApiReply listOffsets(ApiRequest request, Optional<String> topicOfPath) {
         ListOffsetsJson body = ListOffsetsJson.read(request.text(), topicOfPath, request.permissions());
-        List<ResultOrError<OffsetLookupResult>> answers = service.tidemark().listSeveralOffsets(body.toRequest());
+        List<ResultOrError<OffsetLookupResult>> answers =
+                service.log().lookups().listAllowingDuplicates(body.toRequest());
         if (topicOfPath.isPresent() && answers.stream().allMatch(ResultOrError.Failure.class::isInstance)) {
             var _ = service.topic(request); // An unknown topic gets status 404, as on each route below a topic.
         }

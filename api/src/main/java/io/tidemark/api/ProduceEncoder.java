@@ -141,7 +141,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         }
         new SubjectRights(request.permissions()).requireRegister(subject);
         // A mistyped topic must not leave a subject behind.
-        HttpErrorConverter.valueOf(service.tidemark().topics().find(topic, List.of()));
+        HttpErrorConverter.valueOf(service.log().topics().find(topic, List.of()));
         SchemaDefinition definition =
                 new SchemaDefinition(choice.type().orElseThrow(), choice.text().orElseThrow(), List.of());
         return LoggedRegistration.run(

@@ -96,7 +96,7 @@ final class ProduceRoutes {
         ConditionalWriteOutcome outcome = own instanceof ResultOrError.Failure<ProduceRecordsRequest> refused
                 ? new ConditionalWriteOutcome.Results(
                         Collections.nCopies(body.records().size(), ResultOrError.failure(refused.details())))
-                : service.tidemark().conditionalWrites().produce(HttpErrorConverter.valueOf(own), condition, searched);
+                : service.log().conditionalWrites().produce(HttpErrorConverter.valueOf(own), condition, searched);
         if (outcome instanceof ConditionalWriteOutcome.Unmet unmet) {
             return WriteConditionJson.reply(unmet);
         }
@@ -141,7 +141,7 @@ final class ProduceRoutes {
     private LongFunction<Optional<String>> retentionWarning(TopicName name) {
         long nowMs = service.clock().millis();
         try {
-            if (service.tidemark().topics().find(name, List.of()) instanceof ResultOrError.Success<Topic> topic) {
+            if (service.log().topics().find(name, List.of()) instanceof ResultOrError.Success<Topic> topic) {
                 return timestampMs -> RetentionWarnings.forTimestamp(topic.value(), timestampMs, nowMs);
             }
         } catch (StoreUnavailableException e) {
@@ -157,12 +157,13 @@ final class ProduceRoutes {
         Optional<String> transactionalId = IdempotenceAndTransactionFields.transactionalId(request);
         RecordAppender.requireWrite(request, transactionalId);
         FunctionInvocation invocation = request.invocation();
-        BatchAppendResult produced = HttpErrorConverter.valueOfProduce(service.tidemark()
+        BatchAppendResult produced = HttpErrorConverter.valueOfProduce(service.log()
+                .batchWrites()
                 .produce(new ProduceRequest(
                         transactionalId, List.of(new PartitionBatch(partition, request.body())), invocation.deadline()))
                 .get(0));
         invocation.add(InvocationMetric.RECORDS, produced.lastOffset() - produced.baseOffset() + 1);
-        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
+        invocation.add(InvocationMetric.SEAL_LAG, service.log().tails().takeLongestTail());
         long newestMs = produced.logAppendTimeMs()
                 .orElseGet(() -> request.body().asByteBuffer().getLong(StoredBatch.MAX_TIMESTAMP_POSITION));
         return ApiReply.json(

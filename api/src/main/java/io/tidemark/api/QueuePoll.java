@@ -58,7 +58,7 @@ final class QueuePoll {
     /** Tries once. If that gives no records and time is left, the reply is followed by that of the next try. */
     ApiReply next() {
         RangePageJson json = new RangePageJson(request.form(), service.schemas().lookup());
-        QueueService queues = service.tidemark().queues();
+        QueueService queues = service.consumers().queues();
         Duration quotaPause = invocation.takeTurn();
         Received received = HttpErrorConverter.valueOf(
                 quotaPause.isZero()
@@ -95,7 +95,7 @@ final class QueuePoll {
     /** A record wakes all workers, and one gets it. The others then keep their pause, which bounds their reads. */
     private CompletableFuture<Boolean> nextChange(Received empty) {
         return isServer && !wasWoken
-                ? service.tidemark().newRecords().nextChange(empty.watched())
+                ? service.log().newRecords().nextChange(empty.watched())
                 : new CompletableFuture<>();
     }
 }

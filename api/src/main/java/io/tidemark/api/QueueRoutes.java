@@ -49,8 +49,8 @@ final class QueueRoutes {
 
     QueueRoutes(HandlerDependencies service) {
         this.service = service;
-        this.queues = service.tidemark().queues().admin();
-        this.functions = service.tidemark().queueFunctions();
+        this.queues = service.consumers().queues().admin();
+        this.functions = service.consumers().queueFunctions();
         this.resources = new QueueJson(service.clusterId());
     }
 
@@ -144,7 +144,7 @@ final class QueueRoutes {
                     .toList()
                     .forEach(all::add);
         }
-        GroupConfig config = service.tidemark().groups().fresh(group).config();
+        GroupConfig config = service.consumers().groups().fresh(group).config();
         List<TopicConfigChange> missing = config.notSetAmong(all);
         if (wanted.hasDeadLetters() && !config.isSet(GroupConfigKey.DEAD_LETTER_TOPIC)) {
             TopicName topic = GroupConfig.deadLetterTopicIn(missing)

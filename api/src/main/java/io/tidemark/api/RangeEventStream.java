@@ -1,16 +1,17 @@
 package io.tidemark.api;
 
-import io.tidemark.Tidemark;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
+import io.tidemark.range.TimeRangeService;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,7 +30,8 @@ final class RangeEventStream {
     /** A page reads the head of each partition. So a stream that has caught up lets new records gather this long. */
     static final Duration GATHER_TIME = Duration.ofMillis(200);
 
-    private final Tidemark tidemark;
+    private final TimeRangeService ranges;
+    private final NewRecordsWatcher newRecords;
     private final Supplier<RangeQuery> queries;
     private final RangeSelection selection;
     private final int pageRecords;
@@ -38,13 +40,15 @@ final class RangeEventStream {
     private final LongConsumer searched;
 
     RangeEventStream(
-            Tidemark tidemark,
+            TimeRangeService ranges,
+            NewRecordsWatcher newRecords,
             Supplier<RangeQuery> queries,
             int pageRecords,
             int pageBytes,
             Supplier<RangePageJson> pages,
             LongConsumer searched) {
-        this.tidemark = tidemark;
+        this.ranges = ranges;
+        this.newRecords = newRecords;
         this.queries = queries;
         this.selection = queries.get().selection();
         this.pageRecords = pageRecords;
@@ -63,7 +67,7 @@ final class RangeEventStream {
 
     private ResultOrError<ApiReply> read(Optional<String> token) {
         RangePageJson json = pages.get();
-        return tidemark.readRange(
+        return ranges.read(
                         queries.get(),
                         token,
                         json.limits(pageRecords, RequestDeadline.NONE).withPageBytes(pageBytes),
@@ -90,16 +94,17 @@ final class RangeEventStream {
 
     /** The page after a silence finds new partitions. */
     private CompletableFuture<Boolean> growthOrSilence(Map<Integer, Long> ends) {
-        return growth(tidemark, selection, ends)
+        return growth(newRecords, selection, ends)
                 .completeOnTimeout(false, EventStreamPart.MAX_SILENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Completes with true when a partition grows beyond its end. */
-    static CompletableFuture<Boolean> growth(Tidemark tidemark, RangeSelection selection, Map<Integer, Long> ends) {
+    static CompletableFuture<Boolean> growth(
+            NewRecordsWatcher newRecords, RangeSelection selection, Map<Integer, Long> ends) {
         Map<TopicPartition, PartitionOffsets> seen = new HashMap<>();
         ends.forEach(
                 (partition, end) -> seen.put(new TopicPartition(selection.topic(), partition), seen(selection, end)));
-        return tidemark.newRecords().nextChange(seen);
+        return newRecords.nextChange(seen);
     }
 
     /** Returns offsets that only the end for this reader's isolation level can overtake. */

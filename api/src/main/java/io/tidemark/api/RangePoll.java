@@ -110,7 +110,8 @@ final class RangePoll {
     }
 
     private ApiReply untilGrowth(RangePage page, ApiReply reply) {
-        CompletableFuture<Boolean> growth = RangeEventStream.growth(service.tidemark(), selection, page.caughtUp())
+        CompletableFuture<Boolean> growth = RangeEventStream.growth(
+                        service.log().newRecords(), selection, page.caughtUp())
                 .completeOnTimeout(false, leftMs, TimeUnit.MILLISECONDS);
         return reply.followedBy(growth, () -> {
             wasWoken = growth.join();

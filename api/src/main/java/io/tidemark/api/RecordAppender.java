@@ -33,7 +33,7 @@ final class RecordAppender {
             case ResultOrError.Failure<ProduceRecordsRequest> refused ->
                 Collections.nCopies(records.records().size(), ResultOrError.failure(refused.details()));
             case ResultOrError.Success<ProduceRecordsRequest> own ->
-                service.tidemark().recordWrites().produce(own.value(), onInvalid);
+                service.log().recordWrites().produce(own.value(), onInvalid);
         };
         boolean isIdempotent =
                 records.idempotencyKey().isPresent() || records.producer().isPresent();
@@ -48,16 +48,14 @@ final class RecordAppender {
     ResultOrError<ProduceRecordsRequest> forCaller(ApiRequest request, ProduceRecordsRequest records) {
         ProduceRecordsRequest limited = records.within(request.invocation().deadline());
         Caller caller = request.invocation().context().caller();
-        return caller.hasLogin()
-                ? service.tidemark().userKeys().forUser(caller.name(), limited)
-                : ResultOrError.of(limited);
+        return caller.hasLogin() ? service.log().userKeys().forUser(caller.name(), limited) : ResultOrError.of(limited);
     }
 
     /** Adds the results to the metrics. An error that a route throws is counted without this. */
     void count(FunctionInvocation invocation, ProduceResults results) {
         invocation.addErrors(results.all());
         invocation.add(InvocationMetric.RECORDS, results.storedCount());
-        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
+        invocation.add(InvocationMetric.SEAL_LAG, service.log().tails().takeLongestTail());
     }
 
     static void requireWrite(ApiRequest request, Optional<String> transactionalId) {

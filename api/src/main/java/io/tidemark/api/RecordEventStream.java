@@ -1,7 +1,6 @@
 package io.tidemark.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.Tidemark;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.FetchedRecordsJson;
@@ -11,13 +10,16 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.MultiPartitionFetcher;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends the records of a partition as server-sent events, and then its new records. Used by one thread at a time. */
 final class RecordEventStream {
-    private final Tidemark tidemark;
+    private final NewRecordsWatcher newRecords;
+    private final MultiPartitionFetcher fetcher;
     private final SchemaLookup schemas;
     private final RecordJson form;
     private FetchRequest fetch;
@@ -25,7 +27,8 @@ final class RecordEventStream {
     private boolean isWaiting;
 
     RecordEventStream(HandlerDependencies service, FetchRequest first, RecordJson form, long limit) {
-        this.tidemark = service.tidemark();
+        this.newRecords = service.log().newRecords();
+        this.fetcher = service.log().multiFetcher();
         this.schemas = service.schemas().lookup();
         this.fetch = first;
         this.form = form;
@@ -37,7 +40,7 @@ final class RecordEventStream {
         EventStreamPart part = new EventStreamPart();
         if (fetched.nextOffset() == fetch.offset()) {
             CompletableFuture<Boolean> change =
-                    FetchRoutes.nextChange(tidemark, fetch, fetched, EventStreamPart.MAX_SILENCE);
+                    FetchRoutes.nextChange(newRecords, fetch, fetched, EventStreamPart.MAX_SILENCE);
             if (isWaiting) {
                 part.comment();
             }
@@ -72,7 +75,7 @@ final class RecordEventStream {
     }
 
     private ResultOrError<ApiReply> read() {
-        FetchResult result = FetchRoutes.afterChange(tidemark, fetch);
+        FetchResult result = FetchRoutes.afterChange(fetcher, fetch);
         if (result instanceof FetchedBatches fetched) {
             return ResultOrError.of(send(fetched));
         }

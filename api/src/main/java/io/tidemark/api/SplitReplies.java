@@ -25,7 +25,7 @@ final class SplitReplies {
     private final ReadWidth width;
 
     SplitReplies(HandlerDependencies service, boolean isServer) {
-        this.ranges = service.tidemark().ranges();
+        this.ranges = service.log().ranges();
         this.isServer = isServer;
         this.width = isServer ? () -> MAX_PARALLEL_ON_A_SERVER : service.readWidth();
     }

@@ -32,7 +32,7 @@ final class StatsRoute {
     private final SplitReplies splitReplies;
 
     StatsRoute(HandlerDependencies service, boolean isServer) {
-        this.ranges = service.tidemark().ranges();
+        this.ranges = service.log().ranges();
         this.schemas = service.schemas().lookup();
         this.splitReplies = new SplitReplies(service, isServer);
     }

@@ -33,7 +33,7 @@ final class TableRoutes {
 
     TableRoutes(HandlerDependencies service) {
         this.service = service;
-        this.tables = service.tidemark().tableAdmin();
+        this.tables = service.operations().tableAdmin();
         this.json = new TableJson(service.clusterId());
     }
 
@@ -72,7 +72,7 @@ final class TableRoutes {
         // The table of a deleted topic can have letters of other topics too.
         Optional<Topic> topic = origins.isEmpty()
                 ? Optional.of(service.topic(request))
-                : service.tidemark().topics().describe(request.topic()).toOptional();
+                : service.log().topics().describe(request.topic()).toOptional();
         List<Long> ends = topic.map(service::offsetsOf).orElse(List.of()).stream()
                 .map(each -> each.offsets().highWatermark())
                 .toList();

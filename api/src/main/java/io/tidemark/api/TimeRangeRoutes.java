@@ -1,6 +1,5 @@
 package io.tidemark.api;
 
-import io.tidemark.Tidemark;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -21,6 +20,7 @@ import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.SplitPlan;
+import io.tidemark.range.TimeRangeService;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.topic.Topic;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class TimeRangeRoutes {
             "time", RangeQuery.Order.TIME, "partition", RangeQuery.Order.PARTITION, "newest", RangeQuery.Order.NEWEST);
 
     private final HandlerDependencies service;
-    private final Tidemark tidemark;
+    private final TimeRangeService ranges;
     private final SchemaLookup schemas;
     private final boolean isServer;
     private final SplitReplies splitReplies;
@@ -48,7 +48,7 @@ final class TimeRangeRoutes {
     /** @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread. */
     TimeRangeRoutes(HandlerDependencies service, boolean isServer) {
         this.service = service;
-        this.tidemark = service.tidemark();
+        this.ranges = service.log().ranges();
         this.schemas = service.schemas().lookup();
         this.isServer = isServer;
         this.splitReplies = new SplitReplies(service, isServer);
@@ -103,7 +103,13 @@ final class TimeRangeRoutes {
         LongConsumer searched = invocation.beginSearch();
         if (isStream) {
             return new RangeEventStream(
-                            tidemark, queries, limit, pageBytes, () -> new RangePageJson(form, schemas), searched)
+                            ranges,
+                            service.log().newRecords(),
+                            queries,
+                            limit,
+                            pageBytes,
+                            () -> new RangePageJson(form, schemas),
+                            searched)
                     .start(request.header("last-event-id")
                             .filter(id -> !id.isEmpty())
                             .or(() -> token));
@@ -118,7 +124,7 @@ final class TimeRangeRoutes {
                             - (selection.isolation() == IsolationLevel.READ_COMMITTED
                                     ? RangePageJson.MAX_HELD_BACK_BYTES
                                     : 0);
-                    RangePage found = HttpErrorConverter.valueOf(tidemark.readRange(
+                    RangePage found = HttpErrorConverter.valueOf(ranges.read(
                             queries.get(), next, limits.withPageBytes(Math.min(pageBytes, roomBytes)), searched));
                     invocation.add(InvocationMetric.RECORDS, found.records().size());
                     int maxParallel = splitReplies.offeredWidth(request, found.readBytes());
@@ -136,7 +142,7 @@ final class TimeRangeRoutes {
 
     /** The read has just put the topic into the cache. */
     private boolean isCompacted(RangeSelection selection) {
-        return tidemark.topics().find(selection.topic(), List.of()) instanceof ResultOrError.Success<Topic> topic
+        return service.log().topics().find(selection.topic(), List.of()) instanceof ResultOrError.Success<Topic> topic
                 && topic.value().config().isCompacted();
     }
 

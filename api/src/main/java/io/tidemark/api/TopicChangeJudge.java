@@ -1,6 +1,5 @@
 package io.tidemark.api;
 
-import io.tidemark.Tidemark;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
@@ -8,6 +7,8 @@ import io.tidemark.api.json.Consent;
 import io.tidemark.api.json.Consent.Need;
 import io.tidemark.common.ErrorName;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
+import io.tidemark.table.TableAdmin;
 import io.tidemark.topic.CleanupPolicy;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -26,7 +27,7 @@ import java.util.function.Predicate;
  * @param topic as the change has read it. If another request changes it first, the change is judged again.
  * @param allowed the request's list {@code allow}
  */
-record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
+record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, Set<Consent> allowed) {
     void checkConfigs(TopicConfig after) {
         require(TopicConfigKeys.all().stream()
                 .flatMap(key -> need(key, after).stream())
@@ -62,7 +63,7 @@ record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
                         .filter(need -> after.isCompacted() || anyPartition(PartitionOffsetsAndSize::hasErasures));
             case EXPIRES_ROWS ->
                 ifLower(name, after, "rows of the table")
-                        .filter(need -> log.tableAdmin().describe(topic.name()).isPresent());
+                        .filter(need -> tables.describe(topic.name()).isPresent());
             case HOLDS_FOR_TABLE ->
                 Optional.of(after.isTableEnabled() ? name : TopicConfig.TABLE_ENABLE)
                         .filter(cause -> after.maxTableHold().compareTo(before.maxTableHold()) < 0
@@ -105,7 +106,7 @@ record TopicChangeJudge(Tidemark log, Topic topic, Set<Consent> allowed) {
     }
 
     private boolean anyPartition(Predicate<PartitionOffsetsAndSize> test) {
-        return log.status(topic.namedPartitions()).stream()
+        return offsets.status(topic.namedPartitions()).stream()
                 .map(HttpErrorConverter::valueOf)
                 .anyMatch(test);
     }

@@ -68,11 +68,15 @@ final class TopicConfigRoutes {
                 topic -> topic.config().altered(changes).map(after -> {
                     alteration
                             .allowed()
-                            .ifPresent(allowed ->
-                                    new TopicChangeJudge(service.tidemark(), topic, allowed).checkConfigs(after));
+                            .ifPresent(allowed -> new TopicChangeJudge(
+                                            service.operations().tableAdmin(),
+                                            service.log().partitions(),
+                                            topic,
+                                            allowed)
+                                    .checkConfigs(after));
                     return changes;
                 });
-        TopicAdmin topics = service.tidemark().topics();
+        TopicAdmin topics = service.log().topics();
         if (alteration.validateOnly()) {
             request.changesNothing();
             HttpErrorConverter.valueOf(topics.validateConfigs(request.topic(), changes)
@@ -87,7 +91,7 @@ final class TopicConfigRoutes {
 
     private ApiReply change(ApiRequest request, List<TopicConfigChange> changes) {
         request.describeChange(logged(changes));
-        HttpErrorConverter.valueOf(service.tidemark().topics().alterConfigs(request.topic(), changes));
+        HttpErrorConverter.valueOf(service.log().topics().alterConfigs(request.topic(), changes));
         return ApiReply.noContent();
     }
 

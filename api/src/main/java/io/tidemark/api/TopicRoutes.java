@@ -91,7 +91,7 @@ final class TopicRoutes {
     }
 
     private VisiblePage<Topic> page(Optional<String> token) {
-        TopicListPage page = service.tidemark().topics().list(token);
+        TopicListPage page = service.log().topics().list(token);
         return new VisiblePage<>(page.topics(), page.next());
     }
 
@@ -108,7 +108,7 @@ final class TopicRoutes {
                             ResourceType.TOPIC,
                             creation.topic().name());
         }
-        TopicAdmin topics = service.tidemark().topics();
+        TopicAdmin topics = service.log().topics();
         if (creation.validateOnly()) {
             request.changesNothing();
             return ApiReply.json(200, resources.topic(HttpErrorConverter.valueOf(topics.validate(creation.topic()))));
@@ -136,14 +136,16 @@ final class TopicRoutes {
             request.describeChange(Change.of("partitions", count));
         }
         Consumer<Topic> judge = before -> growth.allowed()
-                .ifPresent(allowed -> new TopicChangeJudge(service.tidemark(), before, allowed).checkPartitions(count));
+                .ifPresent(allowed -> new TopicChangeJudge(
+                                service.operations().tableAdmin(), service.log().partitions(), before, allowed)
+                        .checkPartitions(count));
         Topic topic = HttpErrorConverter.valueOf(
-                service.tidemark().topics().grow(request.topic(), count, growth.validateOnly(), judge));
+                service.log().topics().grow(request.topic(), count, growth.validateOnly(), judge));
         return ApiReply.json(200, resources.topic(topic));
     }
 
     private ApiReply deleteTopic(ApiRequest request) {
-        TopicAdmin topics = service.tidemark().topics();
+        TopicAdmin topics = service.log().topics();
         Optional<String> id = request.query().text("topic_id");
         if (id.isEmpty()) {
             HttpErrorConverter.valueOf(topics.delete(request.topic()));
@@ -166,8 +168,8 @@ final class TopicRoutes {
                 .filter(partition -> statuses.get(partition).hasErasures())
                 .boxed()
                 .toList();
-        var keyIndexes = service.tidemark().keyIndexes().read(topic, partitions);
-        var erasures = service.tidemark().erasures().status(topic, erased, /* withOffsets= */ false);
+        var keyIndexes = service.log().keyIndexes().read(topic, partitions);
+        var erasures = service.log().erasures().status(topic, erased, /* withOffsets= */ false);
         return ApiReply.json(200, resources.partitions(topic, statuses, keyIndexes, erasures));
     }
 
@@ -181,9 +183,9 @@ final class TopicRoutes {
                             + topic.partitionCount() + "."));
         }
         PartitionOffsetsAndSize status = status(List.of(request.partition())).get(0);
-        var keyIndexes = service.tidemark().keyIndexes().read(topic, List.of(request.partition()));
+        var keyIndexes = service.log().keyIndexes().read(topic, List.of(request.partition()));
         List<Integer> erased = status.hasErasures() ? List.of(partition) : List.of();
-        var erasures = service.tidemark().erasures().status(topic, erased, /* withOffsets= */ true);
+        var erasures = service.log().erasures().status(topic, erased, /* withOffsets= */ true);
         return ApiReply.json(200, resources.partition(topic, partition, status, keyIndexes, erasures));
     }
 
@@ -192,8 +194,8 @@ final class TopicRoutes {
         TopicName topic = service.topic(request).name();
         Predicate<String> hasLetters = Pattern.compile("dlq\\..*|" + Pattern.quote(topic.value()) + "\\..+\\.dead")
                 .asMatchPredicate();
-        var live = service.tidemark().topics().all().stream().map(Topic::name).toList();
-        List<TopicName> withRows = service.tidemark().tables().topicsWithRows(live);
+        var live = service.log().topics().all().stream().map(Topic::name).toList();
+        List<TopicName> withRows = service.operations().tables().topicsWithRows(live);
         Predicate<String> isVisible = hasLetters.and(request.permissions()::maySeeTopic);
         ObjectNode json = StrictJsonMapper.object();
         withRows.stream()
@@ -219,7 +221,7 @@ final class TopicRoutes {
         int partition = body.partition().get();
         Change change = Change.of("partition", partition);
         request.describeChange(change);
-        long offset = HttpErrorConverter.valueOf(service.tidemark()
+        long offset = HttpErrorConverter.valueOf(service.log()
                 .erasures()
                 .erase(
                         new TopicPartition(request.topic(), partition),
@@ -232,7 +234,7 @@ final class TopicRoutes {
 
     private ApiReply deleteRecords(ApiRequest request) {
         DeleteRecordsRequest deletion = DeleteRecordsJson.read(request.topic(), request.text());
-        List<ResultOrError<Long>> answers = service.tidemark().deleteRecords(deletion);
+        List<ResultOrError<Long>> answers = service.log().deletions().delete(deletion);
         request.invocation().addErrors(answers);
         request.invocation()
                 .setChanges(IntStream.range(0, answers.size())
@@ -253,7 +255,7 @@ final class TopicRoutes {
     }
 
     private List<PartitionOffsetsAndSize> status(List<TopicPartition> partitions) {
-        return service.tidemark().status(partitions).stream()
+        return service.log().partitions().status(partitions).stream()
                 .map(HttpErrorConverter::valueOf)
                 .toList();
     }

@@ -45,14 +45,14 @@ final class TransactionRoutes {
         } else if (!permissions.caller().permissions().allowsAny(AclOperation.WRITE, ResourceType.TOPIC)) {
             permissions.require(AclOperation.IDEMPOTENT_WRITE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
         }
-        var answer = service.tidemark().initProducer(parameters);
+        var answer = service.log().transactions().initProducer(parameters);
         return ApiReply.json(200, TransactionJson.producer(HttpErrorConverter.valueOf(answer)));
     }
 
     private ApiReply endTransaction(ApiRequest request) {
         String id = id(request);
         request.permissions().require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
-        var answer = service.tidemark().endTransaction(TransactionJson.readEnd(id, request.text()));
+        var answer = service.log().transactions().endTransaction(TransactionJson.readEnd(id, request.text()));
         return ApiReply.json(200, TransactionJson.ended(HttpErrorConverter.valueOf(answer)));
     }
 
@@ -73,16 +73,15 @@ final class TransactionRoutes {
 
     private VisiblePage<TransactionDescription> page(Optional<String> token) {
         TransactionDescription.Page page =
-                HttpErrorConverter.valueOf(service.tidemark().transactions(token));
+                HttpErrorConverter.valueOf(service.log().transactions().list(token));
         return new VisiblePage<>(page.transactions(), page.next());
     }
 
     private ApiReply getTransaction(ApiRequest request) {
         String id = id(request);
         request.permissions().require(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
-        var answer = service.tidemark()
-                .describeTransaction(id)
-                .map(found -> withVisibleTopics(found, request.permissions()));
+        var answer =
+                service.log().transactions().describe(id).map(found -> withVisibleTopics(found, request.permissions()));
         return ApiReply.json(200, TransactionJson.transaction(service.clusterId(), HttpErrorConverter.valueOf(answer)));
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.TestProcess;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class QueuePollTest {
     private final TestEnvironment env = new TestEnvironment(1);
     private final FaultInjector faults = new FaultInjector();
-    private final HandlerDependencies service = new HandlerDependencies(env.process(faults), "test", env.clock());
+    private final TestProcess process = env.process(faults);
+    private final HandlerDependencies service = TestDependencies.of(process, "test", env.clock());
     private final QueueName queue =
             new QueueName(env.create("orders", 1, Map.of()).name(), new GroupId("billing"));
 
@@ -33,7 +35,7 @@ class QueuePollTest {
     @BeforeEach
     void createIdleQueue() {
         append("old");
-        TestEnvironment.value(service.tidemark().queues().admin().create(queue, Optional.empty(), List.of()));
+        TestEnvironment.value(service.consumers().queues().admin().create(queue, Optional.empty(), List.of()));
         env.passes(Duration.ofHours(1));
     }
 
@@ -76,7 +78,7 @@ class QueuePollTest {
     }
 
     private void append(String value) {
-        AwkwardRecords.append(service.tidemark(), "orders", value);
+        AwkwardRecords.append(process, "orders", value);
     }
 
     private ApiReply.Next poll() {

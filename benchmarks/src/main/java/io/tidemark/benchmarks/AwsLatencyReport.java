@@ -2,8 +2,8 @@ package io.tidemark.benchmarks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tidemark.Tidemark;
-import io.tidemark.TidemarkSettings;
+import io.tidemark.Log;
+import io.tidemark.TidemarkServices;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.ParallelTaskRunner;
@@ -217,28 +217,32 @@ public final class AwsLatencyReport {
     private void fill() {
         store.objects().putIfAbsent("bare/block", Bytes.wrap(new byte[BLOCK_BYTES]));
         var earlier = new RuntimeEnvironment(past, environment.random(), environment.sleeper(), environment.executor());
-        Tidemark writer = new Tidemark(store.objects(), store.items(), earlier, TidemarkSettings.DEFAULT);
+        Log writer = TidemarkServices.withDefaults(store.objects(), store.items(), earlier)
+                .log();
         writer.topics().create(new NewTopic("appends", Optional.of(1), Map.of()));
         Map.of("merged", 1, "wide", 8, "unmerged", 1).forEach((topic, partitions) -> {
             writer.topics().create(new NewTopic(topic, Optional.of(partitions), Map.of()));
             for (int first = 0; first < RECORDS; first += BATCH_RECORDS) {
                 var partition =
                         new io.tidemark.topic.TopicPartition(new TopicName(topic), first / BATCH_RECORDS % partitions);
-                writer.produce(
-                        new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(partition, batch(first)))));
+                writer.batchWrites()
+                        .produce(new ProduceRequest(
+                                Optional.empty(), List.of(new PartitionBatch(partition, batch(first)))));
             }
         });
         var merge = new MaintenanceRequest(
                 Duration.ofMinutes(10), Set.of(), Set.of(new TopicName("merged"), new TopicName("wide")));
-        var report =
-                new Tidemark(store.objects(), store.items(), environment, TidemarkSettings.DEFAULT).maintain(merge);
+        var report = TidemarkServices.withDefaults(store.objects(), store.items(), environment)
+                .operations()
+                .maintenance()
+                .run(merge);
         check(report.failed().isEmpty() && report.done().getOrDefault(MaintenanceStepName.MERGE, 0) >= 9, report);
         fillKeyed(writer, new TopicName("indexed"), true);
         fillKeyed(writer, new TopicName("scanned"), false);
     }
 
     /** Spreads the records of each key evenly over one partition, and merges them. */
-    private void fillKeyed(Tidemark writer, TopicName topic, boolean hasIndex) {
+    private void fillKeyed(Log writer, TopicName topic, boolean hasIndex) {
         check(KEYS % (KEYED_PARTITIONS * KEYED_BATCH_RECORDS) == 0, "keyed.records must be a multiple of 80,000");
         writer.topics()
                 .create(new NewTopic(
@@ -251,13 +255,16 @@ public final class AwsLatencyReport {
                             new NewRecord(startMs + n / 100, Optional.of(Bytes.utf8("k" + n % KEYS)), value, List.of()))
                     .toList();
             var partition = new io.tidemark.topic.TopicPartition(topic, first / KEYED_BATCH_RECORDS % KEYED_PARTITIONS);
-            writer.produce(new ProduceRequest(
-                    Optional.empty(),
-                    List.of(new PartitionBatch(partition, BatchWriter.plain(records, Optional.empty())))));
+            writer.batchWrites()
+                    .produce(new ProduceRequest(
+                            Optional.empty(),
+                            List.of(new PartitionBatch(partition, BatchWriter.plain(records, Optional.empty())))));
         }
         var steps = Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE, MaintenanceStepName.INDEX_KEYS);
-        var report = new Tidemark(store.objects(), store.items(), environment, TidemarkSettings.DEFAULT)
-                .maintain(new MaintenanceRequest(Duration.ofMinutes(10), steps, Set.of(topic)));
+        var report = TidemarkServices.withDefaults(store.objects(), store.items(), environment)
+                .operations()
+                .maintenance()
+                .run(new MaintenanceRequest(Duration.ofMinutes(10), steps, Set.of(topic)));
         var lastStep = hasIndex ? MaintenanceStepName.INDEX_KEYS : MaintenanceStepName.MERGE;
         check(report.failed().isEmpty() && report.done().getOrDefault(lastStep, 0) >= KEYED_PARTITIONS, report);
     }

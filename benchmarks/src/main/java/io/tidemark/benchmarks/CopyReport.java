@@ -1,6 +1,7 @@
 package io.tidemark.benchmarks;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
+import io.tidemark.TidemarkServices;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.ParallelTaskRunner;
@@ -80,7 +81,8 @@ public final class CopyReport {
     }
 
     private void fill(boolean isMerged, int batches) {
-        Tidemark log = new Tidemark(store.objects(), store.items(), environment);
+        Log log = TidemarkServices.withDefaults(store.objects(), store.items(), environment)
+                .log();
         TopicName topic = new TopicName("events");
         log.topics()
                 .create(new NewTopic(
@@ -91,8 +93,10 @@ public final class CopyReport {
                 List.of(new NewRecord(1, Optional.empty(), Optional.of(Bytes.wrap(new byte[BATCH_BYTES])), List.of())),
                 Optional.empty());
         for (int i = 0; i < batches; i++) {
-            log.produce(new ProduceRequest(
-                    Optional.empty(), List.of(new PartitionBatch(new TopicPartition(topic, i % PARTITIONS), batch))));
+            log.batchWrites()
+                    .produce(new ProduceRequest(
+                            Optional.empty(),
+                            List.of(new PartitionBatch(new TopicPartition(topic, i % PARTITIONS), batch))));
         }
         if (isMerged) {
             RuntimeEnvironment later = new RuntimeEnvironment(
@@ -100,8 +104,10 @@ public final class CopyReport {
                     environment.random(),
                     environment.sleeper(),
                     environment.executor());
-            new Tidemark(store.objects(), store.items(), later)
-                    .maintain(MaintenanceRequest.due(Duration.ofMinutes(10)));
+            TidemarkServices.withDefaults(store.objects(), store.items(), later)
+                    .operations()
+                    .maintenance()
+                    .run(MaintenanceRequest.due(Duration.ofMinutes(10)));
         }
     }
 

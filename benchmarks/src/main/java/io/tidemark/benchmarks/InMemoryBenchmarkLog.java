@@ -1,6 +1,6 @@
 package io.tidemark.benchmarks;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TidemarkServices;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
@@ -40,18 +40,18 @@ final class InMemoryBenchmarkLog {
     private static final long STEP_MS = 1_000;
 
     private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final Tidemark tidemark;
+    private final TidemarkServices services;
     private final long beginMs;
     private long batches;
 
     InMemoryBenchmarkLog(int batches) {
         Clock clock = Clock.systemUTC();
         this.beginMs = clock.millis() - HISTORY.toMillis();
-        this.tidemark = new Tidemark(
+        this.services = TidemarkServices.withDefaults(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new SecureRandom(), duration -> {}, Runnable::run));
-        checked(tidemark.topics().create(new NewTopic(PARTITION.topic().value(), Optional.of(1), Map.of())));
+        checked(services.log().topics().create(new NewTopic(PARTITION.topic().value(), Optional.of(1), Map.of())));
         while (this.batches < batches) {
             append();
         }
@@ -65,14 +65,17 @@ final class InMemoryBenchmarkLog {
                     timestampMs + i, Optional.empty(), Optional.of(Bytes.utf8("a line of a log, " + i)), List.of()));
         }
         Bytes batch = BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
-        return checked(
-                tidemark.produce(new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(PARTITION, batch))))
-                        .get(0));
+        return checked(services.log()
+                .batchWrites()
+                .produce(new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(PARTITION, batch))))
+                .get(0));
     }
 
     /** Calls ListOffsets with the first timestamp of batch number {@code batch}, counted from 0. */
     OffsetLookupResult lookUp(long batch) {
-        return checked(tidemark.listOffsets(new ListOffsetsRequest(
+        return checked(services.log()
+                .lookups()
+                .list(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED,
                         false,
                         List.of(new ListOffsetsRequest.OffsetQuery(

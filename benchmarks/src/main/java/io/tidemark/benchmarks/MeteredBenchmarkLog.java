@@ -2,7 +2,7 @@ package io.tidemark.benchmarks;
 
 import static io.tidemark.benchmarks.InMemoryBenchmarkLog.checked;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TidemarkServices;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchRequest;
@@ -43,7 +43,7 @@ final class MeteredBenchmarkLog {
     private static final Duration BUDGET = Duration.ofMinutes(14);
 
     private final StoreUsageCounter meter = new StoreUsageCounter();
-    private final Tidemark tidemark;
+    private final TidemarkServices services;
     private Duration passed = Duration.ZERO;
 
     /**
@@ -54,7 +54,7 @@ final class MeteredBenchmarkLog {
     MeteredBenchmarkLog(EmbeddedStore store, int partitions) {
         InstantSource system = Clock.systemUTC();
         InstantSource clock = () -> system.instant().plus(passed);
-        this.tidemark = new Tidemark(
+        this.services = TidemarkServices.withDefaults(
                 new MeteredObjectStore(store.objects(), meter),
                 new MeteredItemStore(store.items(), meter),
                 new RuntimeEnvironment(clock.withZone(ZoneOffset.UTC), new SecureRandom(), pause -> {}, Runnable::run));
@@ -65,7 +65,9 @@ final class MeteredBenchmarkLog {
     }
 
     private void create(String name, int partitions) {
-        checked(tidemark.topics().create(new NewTopic(name, Optional.of(partitions), Map.of("retention.ms", "-1"))));
+        checked(services.log()
+                .topics()
+                .create(new NewTopic(name, Optional.of(partitions), Map.of("retention.ms", "-1"))));
     }
 
     void advanceClock(Duration time) {
@@ -77,13 +79,17 @@ final class MeteredBenchmarkLog {
         NewRecord record =
                 new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.wrap(new byte[sizeBytes])), List.of());
         Bytes batch = BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
-        checked(tidemark.produce(new ProduceRequest(
+        checked(services.log()
+                .batchWrites()
+                .produce(new ProduceRequest(
                         Optional.empty(), List.of(new PartitionBatch(new TopicPartition(TOPIC, partition), batch))))
                 .get(0));
     }
 
     void lookUp(long timestampMs) {
-        checked(tidemark.listOffsets(new ListOffsetsRequest(
+        checked(services.log()
+                .lookups()
+                .list(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED,
                         false,
                         List.of(new ListOffsetsRequest.OffsetQuery(
@@ -93,18 +99,20 @@ final class MeteredBenchmarkLog {
 
     /** Fetches batches from partition 0, beginning at {@code offset}. Returns their total size in bytes. */
     long fetch(long offset, int sizeBytes) {
-        FetchedBatches fetched = (FetchedBatches) tidemark.fetch(new FetchRequest(
-                new TopicPartition(TOPIC, 0),
-                offset,
-                sizeBytes,
-                IsolationLevel.READ_UNCOMMITTED,
-                Duration.ZERO,
-                Optional.empty()));
+        FetchedBatches fetched = (FetchedBatches) services.log()
+                .fetcher()
+                .fetch(new FetchRequest(
+                        new TopicPartition(TOPIC, 0),
+                        offset,
+                        sizeBytes,
+                        IsolationLevel.READ_UNCOMMITTED,
+                        Duration.ZERO,
+                        Optional.empty()));
         return fetched.batches().stream().mapToLong(batch -> batch.sizeBytes()).sum();
     }
 
     MaintenanceReport maintain() {
-        MaintenanceReport report = tidemark.maintain(MaintenanceRequest.due(BUDGET));
+        MaintenanceReport report = services.operations().maintenance().run(MaintenanceRequest.due(BUDGET));
         if (!report.failed().isEmpty() || !report.skipped().isEmpty()) {
             throw new IllegalStateException(report.toString());
         }

@@ -2,8 +2,13 @@ package io.tidemark.benchmarks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
+import io.tidemark.LogStores;
+import io.tidemark.RecordPlugins;
+import io.tidemark.TidemarkServices;
+import io.tidemark.TidemarkSettings;
 import io.tidemark.common.Bytes;
+import io.tidemark.delivery.RecordFilter;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.record.RecordEncoder;
@@ -55,7 +60,7 @@ final class SampleOrders {
                 "product": {"type": "string"}, "count": {"type": "integer"}, "price": {"type": "number"}}}}}}
             """);
 
-    private final Tidemark log;
+    private final Log log;
     private final SchemaRegistry registry;
     private final RegisteredSchema schema;
     private final List<Bytes> values;
@@ -63,12 +68,13 @@ final class SampleOrders {
     SampleOrders(SchemaType type) {
         Clock clock = Clock.systemUTC();
         EmbeddedStore store = EmbeddedStore.inMemory();
-        this.log = new Tidemark(
+        LogStores stores = LogStores.of(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new SecureRandom(), duration -> {}, Runnable::run));
-        this.registry = new SchemaRegistry(log.registryStore());
-        RecordSchemas.connect(log, registry, clock);
+        this.registry = new SchemaRegistry(stores.registry());
+        RecordPlugins plugins = RecordSchemas.plugins(registry, RecordFilter.Compiler.NONE, clock);
+        this.log = new TidemarkServices(stores, TidemarkSettings.DEFAULT, plugins).log();
         int id = registry.registrar()
                 .register(
                         Subject.forValuesOf(TOPIC),
@@ -88,7 +94,7 @@ final class SampleOrders {
                 1_000_000 + number, number % 211, Instant.ofEpochMilli(1_780_000_000_000L + 1_237L * number), item);
     }
 
-    Tidemark log() {
+    Log log() {
         return log;
     }
 

@@ -1,7 +1,8 @@
 package io.tidemark.benchmarks;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
+import io.tidemark.TidemarkServices;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.lake.DirectoryCatalog;
@@ -60,12 +61,12 @@ public final class TableCopyReport {
                 DirectoryCatalog catalog = DirectoryCatalog.temporary()) {
             RuntimeEnvironment environment =
                     new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, Runnable::run);
-            Tidemark log = new Tidemark(store.objects(), store.items(), environment);
-            fill(log, columns);
+            TidemarkServices services = TidemarkServices.withDefaults(store.objects(), store.items(), environment);
+            fill(services.log(), columns);
             // Otherwise the copy would pay for moving the new log to the old generation.
             System.gc();
             long startNanos = cpuNanos();
-            LakeReport report = new Lake(log, catalog, Clock.systemUTC()).run(() -> true);
+            LakeReport report = new Lake(services, catalog, Clock.systemUTC()).run(() -> true);
             if (report.rows() != RECORDS || report.rowsWithError() > 0) {
                 throw new IllegalStateException("the copy is not complete: " + report);
             }
@@ -73,7 +74,7 @@ public final class TableCopyReport {
         }
     }
 
-    private static void fill(Tidemark log, String columns) {
+    private static void fill(Log log, String columns) {
         Map<String, String> configs = Map.of(TopicConfig.TABLE_ENABLE, "true", TopicConfig.TABLE_COLUMNS, columns);
         log.topics().create(new NewTopic("orders", Optional.of(PARTITIONS), configs));
         Random random = new Random(1);
@@ -82,9 +83,10 @@ public final class TableCopyReport {
                     .mapToObj(id -> order(id, random))
                     .toList();
             TopicPartition partition = new TopicPartition(new TopicName("orders"), batch % PARTITIONS);
-            log.produce(new ProduceRequest(
-                    Optional.empty(),
-                    List.of(new PartitionBatch(partition, BatchWriter.plain(records, Optional.empty())))));
+            log.batchWrites()
+                    .produce(new ProduceRequest(
+                            Optional.empty(),
+                            List.of(new PartitionBatch(partition, BatchWriter.plain(records, Optional.empty())))));
         }
     }
 

@@ -68,7 +68,7 @@ public class ValidatedProduceBenchmark {
 
     @Benchmark
     public void produce() {
-        requests.forEach(request ->
-                InMemoryBenchmarkLog.checked(orders.log().produce(request).get(0)));
+        requests.forEach(request -> InMemoryBenchmarkLog.checked(
+                orders.log().batchWrites().produce(request).get(0)));
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
+import io.tidemark.TidemarkServices;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
@@ -42,9 +43,15 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
             new Migration(restored.items(), environment).run(Migration.Mode.PACED, progress -> {});
             repair(restored, givesUp, confirmation);
             audit(restored);
-            Tidemark log = new Tidemark(restored.objects(), restored.items(), environment);
+            Log log = TidemarkServices.withDefaults(restored.objects(), restored.items(), environment)
+                    .log();
             try (ItemAndObjectStores used = live.openTableInUse()) {
-                inform("the topics", () -> compare(log, new Tidemark(used.objects(), used.items(), environment)));
+                inform(
+                        "the topics",
+                        () -> compare(
+                                log,
+                                TidemarkServices.withDefaults(used.objects(), used.items(), environment)
+                                        .log()));
             }
         }
         live.laterOwner()
@@ -99,7 +106,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         }
     }
 
-    private void compare(Tidemark restored, Tidemark current) {
+    private void compare(Log restored, Log current) {
         Map<TopicId, Topic> currentTopics = new LinkedHashMap<>();
         current.topics().all().forEach(topic -> currentTopics.put(topic.id(), topic));
         boolean isFirst = live.laterOwner().isEmpty();
@@ -137,7 +144,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         }
     }
 
-    private static long endOf(Tidemark log, Topic topic) {
+    private static long endOf(Log log, Topic topic) {
         return TopicRescue.offsetsOf(log, topic).stream()
                 .mapToLong(offsets -> offsets.dropped().keptBetween(0, offsets.highWatermark()))
                 .sum();

@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
+import io.tidemark.TidemarkServices;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
@@ -51,7 +52,8 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         Topic topic;
         try (ItemAndObjectStores opened = ItemAndObjectStores.open(location, environment)) {
             ObjectStore bucket = new ReadOnlyBucket(opened.objects());
-            Tidemark log = new Tidemark(bucket, opened.items(), environment);
+            Log log = TidemarkServices.withDefaults(bucket, opened.items(), environment)
+                    .log();
             topic = find(log, name);
             abortTransactions(log, topic);
             ServerOptions options = ServerOptions.DEFAULT
@@ -88,7 +90,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         }
     }
 
-    private static Topic find(Tidemark log, TopicName name) {
+    private static Topic find(Log log, TopicName name) {
         List<Topic> topics = log.topics().all();
         return topics.stream()
                 .filter(topic -> topic.name().equals(name))
@@ -103,11 +105,12 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
     }
 
     /** An open transaction would hide all later records. A new epoch aborts it, and finishes one whose end is decided. */
-    private static void abortTransactions(Tidemark log, Topic topic) {
-        log.forEachTransaction(transaction -> {
+    private static void abortTransactions(Log log, Topic topic) {
+        log.transactions().forEach(transaction -> {
             if (transaction.startedAt().isPresent()) {
-                log.initProducer(InitProducerIdParameters.begin(
-                        Optional.of(transaction.transactionalId()), Duration.ofMinutes(1)));
+                log.transactions()
+                        .initProducer(InitProducerIdParameters.begin(
+                                Optional.of(transaction.transactionalId()), Duration.ofMinutes(1)));
             }
         });
         if (offsetsOf(log, topic).stream().anyMatch(offsets -> offsets.lastStableOffset() < offsets.highWatermark())) {
@@ -116,12 +119,12 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         }
     }
 
-    static List<PartitionOffsets> offsetsOf(Tidemark log, Topic topic) {
+    static List<PartitionOffsets> offsetsOf(Log log, Topic topic) {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                 .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                 .toList();
         List<PartitionOffsets> offsets = new ArrayList<>();
-        for (ResultOrError<PartitionOffsetsAndSize> status : log.status(partitions)) {
+        for (ResultOrError<PartitionOffsetsAndSize> status : log.partitions().status(partitions)) {
             if (status instanceof ResultOrError.Failure<PartitionOffsetsAndSize> failure) {
                 throw new CommandFailure("The offsets of " + topic.name() + " cannot be read: "
                         + failure.details().message());
@@ -203,7 +206,8 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
     private String chooseTarget(Topic topic) throws StartupException {
         Map<String, Topic> today = new TreeMap<>();
         try (ItemAndObjectStores used = live.openTableInUse()) {
-            new Tidemark(used.objects(), used.items(), environment)
+            TidemarkServices.withDefaults(used.objects(), used.items(), environment)
+                    .log()
                     .topics()
                     .all()
                     .forEach(any -> today.put(any.name().value(), any));

@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.ObjectId;
@@ -74,7 +74,7 @@ class AdoptBucketCommandIT {
     /** Returns the reasons of the failures. */
     private static String maintain(AwsSettings settings) {
         try (AwsStores stores = AwsTestEndpoint.open(settings)) {
-            return new Tidemark(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create())
+            return new TestProcess(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create())
                     .maintain(MaintenanceRequest.due(Duration.ofMinutes(10))).failed().stream()
                             .map(MaintenanceReport.Incident::reason)
                             .collect(Collectors.joining());

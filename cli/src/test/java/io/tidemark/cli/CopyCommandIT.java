@@ -3,7 +3,7 @@ package io.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.ops.migration.MigratedSample;
@@ -207,7 +207,7 @@ class CopyCommandIT {
         try (EmbeddedStore store = EmbeddedStore.openReadOnly(data)) {
             RuntimeEnvironment environment =
                     new RuntimeEnvironment(sample.clock(), new Random(1), pause -> {}, Runnable::run);
-            return Answers.of(new JavaApi(new Tidemark(store.objects(), store.items(), environment)), 0).stream()
+            return Answers.of(new JavaApi(new TestProcess(store.objects(), store.items(), environment)), 0).stream()
                     .map(line -> line.replace("tidemark.table.enable=true", "tidemark.table.enable=false"))
                     .toList();
         }

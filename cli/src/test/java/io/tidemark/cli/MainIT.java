@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.TidemarkServices;
 import io.tidemark.server.LocalServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ class MainIT {
         // This command reads the options of all others.
         assertThat(loadedClasses("completion"))
                 .contains(LocalCommand.class.getName() + " ")
-                .doesNotContain(LocalServer.class.getName() + " ", "io.tidemark.Tidemark ")
+                .doesNotContain(LocalServer.class.getName() + " ", TidemarkServices.class.getName() + " ")
                 .doesNotContain(
                         "] io.vertx.", "] org.apache.kafka.", "] software.amazon.", "] org.h2.", "] org.slf4j.");
     }

@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.common.Bytes;
@@ -39,7 +39,7 @@ class RepairCommandTest {
     @BeforeEach
     void writeRecords() {
         try (EmbeddedStore store = EmbeddedStore.open(data)) {
-            Tidemark log = open(store);
+            TestProcess log = open(store);
             for (String topic : List.of("a", "b")) {
                 Map<String, String> configs =
                         Map.of("retention.ms", "-1", "cleanup.policy", topic.equals("a") ? "delete" : "compact");
@@ -121,8 +121,8 @@ class RepairCommandTest {
         return CommandResult.of("audit", "--deep", "--data=" + data);
     }
 
-    private static Tidemark open(EmbeddedStore store) {
-        return new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+    private static TestProcess open(EmbeddedStore store) {
+        return new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
     }
 
     private static TopicPartition partition(String topic) {

@@ -3,7 +3,7 @@ package io.tidemark.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.common.Bytes;
 import io.tidemark.log.FetchedBatches;
@@ -153,7 +153,7 @@ class RepairOfPackedFileTest {
     private void assertReadable(List<Long> offsets) {
         List<Long> found = new ArrayList<>();
         try (EmbeddedStore store = EmbeddedStore.open(data)) {
-            Tidemark log = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+            TestProcess log = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
             for (long next = offsets.isEmpty() ? RECORDS : offsets.get(0); next < RECORDS; ) {
                 FetchedBatches fetched = (FetchedBatches)
                         TestEnvironment.fetch(log, PARTITION, next, 1 << 20, IsolationLevel.READ_COMMITTED);

@@ -3,7 +3,7 @@ package io.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.BucketMark;
@@ -873,7 +873,7 @@ class RestoreCommandIT {
     @Test
     void rescueSavesWhatAnOpenTransactionWouldHideAndChangesNothingLive() throws IOException, StartupException {
         writeToBothPartitions();
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         writeInTransaction(process, "open");
         TopicPartition first = new TopicPartition(orders.name(), 0);
         TestEnvironment.value(TestEnvironment.produce(process, first, batch("-ann", Optional.empty())));
@@ -922,7 +922,7 @@ class RestoreCommandIT {
     }
 
     /** The name is both the transactional id and the key of the record. */
-    private ProducerEpoch writeInTransaction(Tidemark process, String name) {
+    private ProducerEpoch writeInTransaction(TestProcess process, String name) {
         ProducerEpoch producer = TestEnvironment.value(
                 process.initProducer(InitProducerIdParameters.begin(Optional.of(name), Duration.ofMinutes(15))));
         PartitionBatch batch = new PartitionBatch(

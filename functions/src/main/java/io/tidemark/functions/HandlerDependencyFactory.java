@@ -1,9 +1,8 @@
 package io.tidemark.functions;
 
 import io.quarkus.runtime.StartupEvent;
-import io.tidemark.Tidemark;
+import io.tidemark.LogStores;
 import io.tidemark.TidemarkSettings;
-import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.LayoutCheck;
 import io.tidemark.api.ProductionRuntimeEnvironment;
@@ -14,7 +13,6 @@ import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
 import io.tidemark.maintenance.MaintenanceHelpers;
-import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -118,7 +116,7 @@ final class HandlerDependencyFactory {
                         objects, items, environment, settings, settings.clusterId(), System.out::println)
                 .with(delivery(settings))
                 .withReadWidth(width);
-        service.tidemark().topics().limitSubscribedPartitions(service.delivery().maxPartitions());
+        service.log().topics().limitSubscribedPartitions(service.delivery().maxPartitions());
         snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
         return service;
     }
@@ -133,19 +131,14 @@ final class HandlerDependencyFactory {
         StoreUsageCounter meter = new StoreUsageCounter();
         InvocationLogger observer =
                 new InvocationLogger(environment.clock(), log, meter, settings.metrics(), metricLines);
-        HandlerDependencies service = new HandlerDependencies(
-                new Tidemark(
-                        meter.metered(objects),
-                        meter.metered(items),
-                        environment,
-                        TidemarkSettings.DEFAULT.withMaintenance(settings.maintenance())),
-                clusterId,
-                environment.clock(),
-                new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
-                settings.maintenanceMargin());
-        service.tidemark().queues().onEvents(observer);
-        service.tidemark().useFilters(new DeliveryFilters(service.schemas().lookup()));
-        RecordSchemas.connect(service.tidemark(), service.schemas(), environment.clock());
+        HandlerDependencies service = HandlerDependencies.connect(
+                        LogStores.of(meter.metered(objects), meter.metered(items), environment),
+                        TidemarkSettings.DEFAULT.withMaintenance(settings.maintenance()),
+                        clusterId)
+                .withInvocations(
+                        new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
+                        settings.maintenanceMargin());
+        service.consumers().queues().onEvents(observer);
         return service;
     }
 

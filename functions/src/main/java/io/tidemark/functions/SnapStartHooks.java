@@ -50,7 +50,7 @@ final class SnapStartHooks implements Resource {
 
     @Override
     public void afterRestore(Context<? extends Resource> context) {
-        service.tidemark().restored();
+        service.log().transactions().dropCachedState();
         service.invocations().restored();
     }
 }

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.apply.ApplyPlan;
 import io.tidemark.api.apply.ClusterApi;
 import io.tidemark.api.delivery.DeliverySettings;
@@ -539,8 +540,8 @@ final class ApplyEventTest {
         return answer.status() == 204 ? StrictJsonMapper.object() : answer.json();
     }
 
-    private HandlerDependencies service(Tidemark process) {
-        HandlerDependencies service = new HandlerDependencies(process, "test", log.clock());
+    private HandlerDependencies service(TestProcess process) {
+        HandlerDependencies service = TestDependencies.of(process, "test", log.clock());
         process.useFilters(EventFilter.compiler(service.schemas().lookup()));
         return service.with(SubscriberInvocationConfig.checkingOnly(new DeliverySettings(List.of(F), 100, "", "test")));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent.RequestContext;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.maintenance.CapturedLogMessages;
 import io.tidemark.simulation.FaultInjector;
@@ -31,7 +31,7 @@ final class ChangeLogOnLambdaTest {
     @BeforeEach
     void start() {
         TopicEnvironment env = TopicEnvironment.inMemory(1);
-        host.start(new HandlerDependencies(env.process(faults), "test", Clock.systemUTC()));
+        host.start(TestDependencies.of(env.process(faults), "test", Clock.systemUTC()));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.common.ResultOrError;
@@ -32,8 +31,7 @@ class HandlerDependencyFactoryTest {
             HandlerDependencyFactory wiring = new HandlerDependencyFactory();
             HandlerDependencies service = wiring.service(variables);
             assertThat(service.clusterId()).isEqualTo("tidemark");
-            assertThat(service.tidemark().topics().list(Optional.empty()).topics())
-                    .isEmpty();
+            assertThat(service.log().topics().list(Optional.empty()).topics()).isEmpty();
             wiring.close();
         }
     }
@@ -41,12 +39,12 @@ class HandlerDependencyFactoryTest {
     @Test
     void topicCannotGrowPastTheLimitOfSubscribedPartitions() {
         HandlerDependencyFactory wiring = new HandlerDependencyFactory();
-        Tidemark log = wiring.service(
-                        Map.of("QUARKUS_LAMBDA_HANDLER", "admin", "TIDEMARK_STORE", "embedded:" + directory))
-                .tidemark();
+        HandlerDependencies service =
+                wiring.service(Map.of("QUARKUS_LAMBDA_HANDLER", "admin", "TIDEMARK_STORE", "embedded:" + directory));
         TopicName topic = new TopicName("orders");
-        log.topics().create(new NewTopic(topic.value(), Optional.of(1), Map.of()));
-        log.subscriptions()
+        service.log().topics().create(new NewTopic(topic.value(), Optional.of(1), Map.of()));
+        service.consumers()
+                .subscriptions()
                 .put(
                         new SubscriptionRequest(
                                 topic,
@@ -61,8 +59,8 @@ class HandlerDependencyFactoryTest {
                                 Duration.ZERO),
                         100);
 
-        assertThat(log.topics().grow(topic, 101, true).toString()).contains("more than the limit of 100");
-        assertThat(log.topics().grow(topic, 100, true)).isInstanceOf(ResultOrError.Success.class);
+        assertThat(service.log().topics().grow(topic, 101, true).toString()).contains("more than the limit of 100");
+        assertThat(service.log().topics().grow(topic, 100, true)).isInstanceOf(ResultOrError.Success.class);
         wiring.close();
     }
 

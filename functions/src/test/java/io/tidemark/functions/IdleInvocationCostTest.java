@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.api.route.HttpLambdaFunction;
@@ -59,6 +60,10 @@ class IdleInvocationCostTest {
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final List<String> metricLines = new ArrayList<>();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
+    private final TestProcess process = new TestProcess(
+            new MeteredObjectStore(store.objects(), meter),
+            new MeteredItemStore(store.items(), meter),
+            new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));
     private final HandlerDependencies service = service();
     private final List<HttpEventHandler> handlers = List.of(
             new ProduceHandler(service),
@@ -158,13 +163,12 @@ class IdleInvocationCostTest {
     }
 
     private void createQueueWithALock() {
-        Tidemark log = service.tidemark();
         QueueName queue = new QueueName(new TopicName("jobs"), new GroupId("packers"));
-        value(log.topics().create(new NewTopic("jobs", Optional.of(4), Map.of())));
-        value(log.queues().admin().create(queue, Optional.empty(), List.of()));
-        AwkwardRecords.append(log, "jobs", "held", "waiting");
+        value(process.topics().create(new NewTopic("jobs", Optional.of(4), Map.of())));
+        value(process.queues().admin().create(queue, Optional.empty(), List.of()));
+        AwkwardRecords.append(process, "jobs", "held", "waiting");
         PageLimits one = new PageLimits(1, 1_000, record -> 1, RequestDeadline.NONE);
-        assertThat(value(log.queues().receive(queue, Acknowledgements.NONE, one))
+        assertThat(value(process.queues().receive(queue, Acknowledgements.NONE, one))
                         .records())
                 .hasSize(1);
     }
@@ -176,10 +180,6 @@ class IdleInvocationCostTest {
     }
 
     private HandlerDependencies service() {
-        Tidemark tidemark = new Tidemark(
-                new MeteredObjectStore(store.objects(), meter),
-                new MeteredItemStore(store.items(), meter),
-                new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));
         InvocationLogger observer = new InvocationLogger(
                 clock,
                 new JsonLogFormatter(),
@@ -187,7 +187,7 @@ class IdleInvocationCostTest {
                 Optional.of(new MetricLogLine("Tidemark", "test", Map.of(), false)),
                 metricLines::add);
         InvocationRunner invocations = new InvocationRunner(clock, Duration.ofSeconds(6), observer);
-        return new HandlerDependencies(tidemark, "test", clock, invocations, Duration.ofSeconds(15));
+        return TestDependencies.of(process, "test", clock, invocations, Duration.ofSeconds(15));
     }
 
     /** Returns the lines that a function writes at its default level. */

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.CallContext;
@@ -54,8 +54,8 @@ class LambdaEventTest {
         };
         Clock clock = Clock.fixed(InMemoryApiClient.NOW, ZoneOffset.UTC);
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        host.start(new HandlerDependencies(
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        host.start(TestDependencies.of(
                 tidemark,
                 "test",
                 clock,

@@ -8,11 +8,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.MetricSettings;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
@@ -243,7 +244,7 @@ class LogCostTest {
     private HandlerDependencies service(String metricLines) {
         EmbeddedStore store = EmbeddedStore.inMemory();
         StoreUsageCounter meter = new StoreUsageCounter();
-        Tidemark log = new Tidemark(
+        TestProcess log = new TestProcess(
                 meter.metered(store.objects()),
                 meter.metered(store.items()),
                 new RuntimeEnvironment(CLOCK, new Random(1), pause -> {}, Runnable::run));
@@ -254,7 +255,7 @@ class LogCostTest {
                 "TIDEMARK_METRIC_LINES", metricLines));
         InvocationLogger logger =
                 new InvocationLogger(CLOCK, new JsonLogFormatter(), meter, MetricSettings.of(variables), lines::add);
-        return new HandlerDependencies(
+        return TestDependencies.of(
                 log, "tidemark", CLOCK, new InvocationRunner(CLOCK, Duration.ZERO, logger), Duration.ZERO);
     }
 }

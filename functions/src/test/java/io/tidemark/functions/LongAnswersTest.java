@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RestResourcePathAndName;
@@ -42,8 +42,8 @@ class LongAnswersTest {
     @BeforeEach
     void start() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        host.start(new HandlerDependencies(tidemark, CLUSTER_ID, Clock.systemUTC())
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        host.start(TestDependencies.of(tidemark, CLUSTER_ID, Clock.systemUTC())
                 .with(new SubscriberInvocationConfig(
                         function -> Optional.empty(),
                         100_000,

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.NewRecord;
@@ -25,7 +25,7 @@ class MaintenanceHandlerTest {
     private static final TopicName TOPIC = new TopicName("logs");
 
     private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final Tidemark tidemark = tidemark(Clock.systemUTC());
+    private final TestProcess tidemark = tidemark(Clock.systemUTC());
     private final MaintenanceHandler later = handler(tidemark(Clock.offset(Clock.systemUTC(), Duration.ofDays(2))));
 
     @Test
@@ -95,14 +95,14 @@ class MaintenanceHandlerTest {
                 Optional.empty()));
     }
 
-    private Tidemark tidemark(Clock clock) {
-        return new Tidemark(
+    private TestProcess tidemark(Clock clock) {
+        return new TestProcess(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new Random(1), duration -> {}, Runnable::run));
     }
 
-    private static MaintenanceHandler handler(Tidemark tidemark) {
-        return new MaintenanceHandler(new HandlerDependencies(tidemark, "test", Clock.systemUTC()));
+    private static MaintenanceHandler handler(TestProcess tidemark) {
+        return new MaintenanceHandler(TestDependencies.of(tidemark, "test", Clock.systemUTC()));
     }
 }

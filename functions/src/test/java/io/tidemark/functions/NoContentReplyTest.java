@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Clock;
@@ -77,7 +77,7 @@ class NoContentReplyTest {
 
     private static AdminHandler admin() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        return new AdminHandler(new HandlerDependencies(tidemark, "test", Clock.systemUTC()));
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        return new AdminHandler(TestDependencies.of(tidemark, "test", Clock.systemUTC()));
     }
 }

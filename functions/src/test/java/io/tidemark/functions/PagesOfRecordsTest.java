@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ApiFactory;
 import io.tidemark.api.BinaryRangePage;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.delivery.LambdaKafkaEventCodec;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -108,8 +109,9 @@ class PagesOfRecordsTest {
         Log(List<NewRecord> written) {
             this.written = written;
             EmbeddedStore store = EmbeddedStore.inMemory();
-            Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-            service = new HandlerDependencies(tidemark, "test", Clock.systemUTC());
+            TestProcess tidemark =
+                    new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+            service = TestDependencies.of(tidemark, "test", Clock.systemUTC());
             host.start(service);
             AwkwardRecords.createTopic(tidemark, "t");
             for (int from = 0; from < written.size(); from += 20) {
@@ -256,7 +258,7 @@ class PagesOfRecordsTest {
                     TOPIC + "/subscriptions/s",
                     Map.of("content-type", JSON),
                     "{\"function\":\"arn:f\",\"start\":\"earliest\",\"batch_size\":10000}"));
-            Topic topic = HttpErrorConverter.valueOf(service.tidemark().topics().describe(new TopicName("t")));
+            Topic topic = HttpErrorConverter.valueOf(service.log().topics().describe(new TopicName("t")));
             List<Long> offsets = new ArrayList<>();
             List<Integer> sizes = new ArrayList<>();
             SubscriberInvoker subscriber = (function, records) -> {
@@ -264,7 +266,7 @@ class PagesOfRecordsTest {
                 records.forEach(record -> offsets.add(record.sourceOffset()));
                 return new SubscriberInvoker.Answer.Handled();
             };
-            service.tidemark()
+            service.consumers()
                     .subscriptions()
                     .deliver(
                             new SubscriptionAndPartition(topic.partition(0), new SubscriptionName("s")),

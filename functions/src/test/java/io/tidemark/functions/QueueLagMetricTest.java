@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.invocation.MetricLogLine;
@@ -35,23 +37,20 @@ class QueueLagMetricTest {
             new StoreUsageCounter(),
             Optional.of(new MetricLogLine("Shop", "tidemark-admin", Map.of(), false)),
             lines::add);
-    private final HandlerDependencies service = new HandlerDependencies(
-            env.process(),
-            "test",
-            env.clock(),
-            new InvocationRunner(env.clock(), Duration.ZERO, logger),
-            Duration.ZERO);
+    private final TestProcess process = env.process();
+    private final HandlerDependencies service = TestDependencies.of(
+            process, "test", env.clock(), new InvocationRunner(env.clock(), Duration.ZERO, logger), Duration.ZERO);
 
     @BeforeEach
     void createQueue() {
         QueueName name = new QueueName(env.create("orders", 1, Map.of()).name(), new GroupId("billing"));
-        TestEnvironment.value(service.tidemark().queues().admin().create(name, Optional.empty(), List.of()));
+        TestEnvironment.value(service.consumers().queues().admin().create(name, Optional.empty(), List.of()));
     }
 
     @Test
     void lagIsAMetricOfItsQueueAlsoIfItIsZero() {
         assertThat(lineOf("metric=true").path("QueueLag").toString()).isEqualTo("0");
-        AwkwardRecords.append(service.tidemark(), "orders", "a", "b");
+        AwkwardRecords.append(process, "orders", "a", "b");
 
         JsonNode line = lineOf("metric=true");
 
@@ -68,7 +67,7 @@ class QueueLagMetricTest {
                         .toString())
                 .isEqualTo("0");
         TestEnvironment.value(TopicEnvironment.produce(
-                service.tidemark(), 0, RawBatchBuilder.plain("v", env.clock().millis())));
+                process, 0, RawBatchBuilder.plain("v", env.clock().millis())));
         env.passes(Duration.ofSeconds(90));
 
         JsonNode line = lineOf("seconds_metric=true");
@@ -80,8 +79,8 @@ class QueueLagMetricTest {
 
     @Test
     void callOfAWorkerCountsItsOwnAcknowledgements() {
-        service.tidemark().queues().onEvents(logger);
-        AwkwardRecords.append(service.tidemark(), "orders", "a", "b", "c");
+        service.consumers().queues().onEvents(logger);
+        AwkwardRecords.append(process, "orders", "a", "b", "c");
         String lock = work(Map.of()).at("/data/0/lock").asText();
 
         work(Map.of(

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TestEnvironment;
@@ -118,8 +119,8 @@ final class QuotaReadWidthTest {
     void onlyTheBeginningOfAReadThatGoesOnAsksLambda() {
         EmbeddedStore store = EmbeddedStore.inMemory();
         RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run);
-        HandlerDependencies service = new HandlerDependencies(
-                        new Tidemark(store.objects(), store.items(), environment), "test", clock)
+        HandlerDependencies service = TestDependencies.of(
+                        new TestProcess(store.objects(), store.items(), environment), "test", clock)
                 .withReadWidth(width(250));
         post(new AdminHandler(service), TOPICS, "{\"topic_name\":\"orders\",\"partitions_count\":1}", Map.of());
         for (int i = 0; i < 3; i++) {

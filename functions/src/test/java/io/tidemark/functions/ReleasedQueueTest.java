@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.search.EventFilter;
@@ -65,12 +66,12 @@ class ReleasedQueueTest {
                 ReleasedSample.ofRelease(release, directory).killed().data());
         answers = directory.resolve("http");
         clock = new ManualClock(Long.parseLong(Files.readString(answers.resolve("time.txt"))));
-        Tidemark log = new Tidemark(
+        TestProcess log = new TestProcess(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new Random(5), clock::advance, Runnable::run));
         log.useFilters(EventFilter.compiler(new SchemaRegistry(log.registryStore()).lookup()));
-        service = new HandlerDependencies(log, "local", clock)
+        service = TestDependencies.of(log, "local", clock)
                 .with(new SubscriberInvocationConfig(
                         function -> Optional.empty(),
                         10,
@@ -129,7 +130,7 @@ class ReleasedQueueTest {
     void resumedSubscriptionDeliversOnlyWhatItsFilterPasses(String release) throws IOException {
         open(release);
         send("POST", SUBSCRIPTION + ":resume", "{}");
-        String topic = TestEnvironment.value(service.tidemark().topics().describe(new TopicName("sales")))
+        String topic = TestEnvironment.value(service.log().topics().describe(new TopicName("sales")))
                 .id()
                 .toString();
 

@@ -3,9 +3,9 @@ package io.tidemark.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.NewRecord;
@@ -46,9 +46,9 @@ class SlowMaintenanceAlarmTest {
     @Test
     void overloadedMaintenanceTakesLongerThanTheAlarmThreshold() throws IOException {
         PassingTime time = new PassingTime();
-        Tidemark tidemark = tidemark(time);
+        TestProcess tidemark = tidemark(time);
         produce(tidemark);
-        MaintenanceHandler maintenance = new MaintenanceHandler(new HandlerDependencies(tidemark, "test", time));
+        MaintenanceHandler maintenance = new MaintenanceHandler(TestDependencies.of(tidemark, "test", time));
         maintenance.handleRequest(Map.of("steps", List.of("sweep")), FixedLambdaContext.with(TIMEOUT));
 
         time.pass(Duration.ofHours(12));
@@ -68,7 +68,7 @@ class SlowMaintenanceAlarmTest {
         return Duration.ofMillis(Long.parseLong(threshold.group(1)));
     }
 
-    private static void produce(Tidemark tidemark) {
+    private static void produce(TestProcess tidemark) {
         TopicName topic = new TopicName("logs");
         tidemark.topics().create(new NewTopic("logs", Optional.of(PARTITIONS), Map.of("retention.ms", "-1")));
         NewRecord line = new NewRecord(1_000, Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
@@ -82,9 +82,9 @@ class SlowMaintenanceAlarmTest {
                 Optional.empty()));
     }
 
-    private static Tidemark tidemark(Clock clock) {
+    private static TestProcess tidemark(Clock clock) {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        return new Tidemark(
+        return new TestProcess(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));

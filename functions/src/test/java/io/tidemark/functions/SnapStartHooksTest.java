@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.functions.invocation.LambdaCalls;
 import io.tidemark.layout.ObjectId;
@@ -79,8 +80,8 @@ class SnapStartHooksTest {
                     NOW,
                     Optional.of(aws),
                     Optional.of(SeededTestRunner.size(2, 100)),
-                    (objects, items, own) -> new HandlerDependencies(
-                            new Tidemark(
+                    (objects, items, own) -> TestDependencies.of(
+                            new TestProcess(
                                     new InterceptedObjectStore(objects, seen),
                                     new InterceptedItemStore(items, seen),
                                     own),
@@ -108,8 +109,8 @@ class SnapStartHooksTest {
                 NOW.minusSeconds(secondsOfStart),
                 Optional.empty(),
                 Optional.empty(),
-                (objects, items, own) -> new HandlerDependencies(
-                        new Tidemark(objects, items, own), SnapStartWarmup.CLUSTER, own.clock()));
+                (objects, items, own) -> TestDependencies.of(
+                        new TestProcess(objects, items, own), SnapStartWarmup.CLUSTER, own.clock()));
 
         warmup.handler("transactions", () -> time.advance(Duration.ofSeconds(5)));
 
@@ -198,8 +199,8 @@ class SnapStartHooksTest {
     }
 
     private HandlerDependencies service() {
-        return new HandlerDependencies(
-                new Tidemark(store.objects(), store.items(), environment), "test", Clock.systemUTC());
+        return TestDependencies.of(
+                new TestProcess(store.objects(), store.items(), environment), "test", Clock.systemUTC());
     }
 
     private static SecureRandom seeded() {

@@ -1,6 +1,6 @@
 package io.tidemark.lake;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TidemarkServices;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.registry.SchemaLookup;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class Lake {
     private static final Logger LOG = LoggerFactory.getLogger(Lake.class);
 
-    private final Tidemark log;
+    private final TidemarkServices services;
     private final SchemaLookup schemas;
     private final TableCatalog catalog;
     private final Clock clock;
@@ -50,21 +50,21 @@ public final class Lake {
         static final Limits DEFAULT = new Limits(256 << 20, 64 << 20);
     }
 
-    public Lake(Tidemark log, TableCatalog catalog, Clock clock) {
-        this(log, catalog, clock, Limits.DEFAULT);
+    public Lake(TidemarkServices services, TableCatalog catalog, Clock clock) {
+        this(services, catalog, clock, Limits.DEFAULT);
     }
 
     /** Creates a lake for a process that has a cache of schemas already. */
-    public Lake(Tidemark log, SchemaLookup schemas, TableCatalog catalog, Clock clock) {
-        this(log, schemas, catalog, clock, Limits.DEFAULT);
+    public Lake(TidemarkServices services, SchemaLookup schemas, TableCatalog catalog, Clock clock) {
+        this(services, schemas, catalog, clock, Limits.DEFAULT);
     }
 
-    Lake(Tidemark log, TableCatalog catalog, Clock clock, Limits limits) {
-        this(log, new SchemaRegistry(log.registryStore()).lookup(), catalog, clock, limits);
+    Lake(TidemarkServices services, TableCatalog catalog, Clock clock, Limits limits) {
+        this(services, new SchemaRegistry(services.operations().registryStore()).lookup(), catalog, clock, limits);
     }
 
-    private Lake(Tidemark log, SchemaLookup schemas, TableCatalog catalog, Clock clock, Limits limits) {
-        this.log = log;
+    private Lake(TidemarkServices services, SchemaLookup schemas, TableCatalog catalog, Clock clock, Limits limits) {
+        this.services = services;
         this.schemas = schemas;
         this.catalog = catalog;
         this.clock = clock;
@@ -80,7 +80,16 @@ public final class Lake {
      */
     public synchronized LakeReport run(BooleanSupplier hasTime) {
         Tally tally = new Tally();
-        List<Turns> all = turnsOfAll(new RunContext(log, schemas, catalog, clock, limits, sweeps, hasTime, tally));
+        List<Turns> all = turnsOfAll(new RunContext(
+                services.log(),
+                services.operations().tables(),
+                schemas,
+                catalog,
+                clock,
+                limits,
+                sweeps,
+                hasTime,
+                tally));
         sweeps.keySet().retainAll(all.stream().map(Turns::table).collect(Collectors.toSet()));
         // If the time is never enough, it must not always be the same tables that wait.
         Collections.shuffle(all, new Random(clock.millis()));
@@ -100,13 +109,13 @@ public final class Lake {
     private List<Turns> turnsOfAll(RunContext run) {
         List<Turns> all = new ArrayList<>();
         Set<String> busy = new HashSet<>();
-        for (TableJob job : log.tables().jobs()) {
+        for (TableJob job : services.operations().tables().jobs()) {
             all.add(new Turns(job.table().name(), turnsOf(job, run)));
             if (!(job instanceof TableJob.Blocked)) {
                 busy.add(job.table().name());
             }
         }
-        for (StoredTable table : log.tables().list()) {
+        for (StoredTable table : services.operations().tables().list()) {
             if (!busy.contains(table.name())
                     && !table.dropping()
                     && table.progress().metadataLocation().isPresent()) {
@@ -119,7 +128,7 @@ public final class Lake {
     /** A damaged topic must not stop the other tables. */
     private Optional<Topic> topicOf(StoredTable table) {
         try {
-            return log.topics().describe(table.topic()) instanceof ResultOrError.Success<Topic> found
+            return services.log().topics().describe(table.topic()) instanceof ResultOrError.Success<Topic> found
                     ? Optional.of(found.value()).filter(table::belongsTo)
                     : Optional.empty();
         } catch (UnreadableDataException e) {
@@ -159,7 +168,7 @@ public final class Lake {
         String location = catalog.locationOf(table.name(), table.createdAt());
         catalog.remove(table.name(), location);
         catalog.files().deletePrefix(location + "/");
-        log.tables().dropped(table);
+        services.operations().tables().dropped(table);
         LOG.atInfo().addKeyValue("table", table.name()).log("dropped a table");
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.lake;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
@@ -8,8 +7,10 @@ import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.MultiPartitionFetcher;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
@@ -40,7 +41,7 @@ final class LogCopier {
     /** One batch can have many records that are slow to decode. */
     private static final int RECORDS_PER_TIME_CHECK = 256;
 
-    private final Tidemark log;
+    private final MultiPartitionFetcher fetcher;
     private final TopicName topic;
     private final RowConverter converter;
     private final Bounds bounds;
@@ -81,20 +82,25 @@ final class LogCopier {
         }
     }
 
-    LogCopier(Tidemark log, TopicName topic, RowConverter converter, Bounds bounds, BooleanSupplier hasTime) {
-        this.log = log;
+    LogCopier(
+            MultiPartitionFetcher fetcher,
+            TopicName topic,
+            RowConverter converter,
+            Bounds bounds,
+            BooleanSupplier hasTime) {
+        this.fetcher = fetcher;
         this.topic = topic;
         this.converter = converter;
         this.bounds = bounds;
         this.hasTime = hasTime;
     }
 
-    static List<PartitionOffsets> offsetsOf(Tidemark log, Topic topic) {
+    static List<PartitionOffsets> offsetsOf(PartitionOffsetsAndSizeReader reader, Topic topic) {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                 .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                 .toList();
         List<PartitionOffsets> offsets = new ArrayList<>();
-        for (ResultOrError<PartitionOffsetsAndSize> status : log.status(partitions)) {
+        for (ResultOrError<PartitionOffsetsAndSize> status : reader.status(partitions)) {
             if (status instanceof ResultOrError.Failure<PartitionOffsetsAndSize> failure) {
                 throw unreadable(offsets.size(), failure.details());
             }
@@ -147,7 +153,7 @@ final class LogCopier {
                         Optional.empty()))
                 .toList();
         List<Long> before = List.copyOf(next);
-        List<FetchResult> results = log.fetch(requests, BYTES_PER_FETCH, ByteBuffer::allocate);
+        List<FetchResult> results = fetcher.fetch(requests, BYTES_PER_FETCH, ByteBuffer::allocate);
         converter.forgetMissingSchemas();
         for (int i = 0; i < results.size() && lacksColumns.isEmpty() && (next.equals(before) || mayGoOn()); i++) {
             take(partitions.get(i), results.get(i), ends.get(partitions.get(i)).dropped(), file);

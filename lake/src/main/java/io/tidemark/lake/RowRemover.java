@@ -64,7 +64,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
     /** Makes at most one commit. Returns whether work is left. */
     boolean runOnce() {
         TableMetadata metadata = table.metadata();
-        List<RowRemoval> all = new ArrayList<>(run.log().tables().removals(stored));
+        List<RowRemoval> all = new ArrayList<>(run.tables().removals(stored));
         all.replaceAll(request -> wasRolledBack(metadata, request) ? save(request.at("", 0)) : request);
         if (advance(metadata, all.stream().filter(request -> !request.isDone()).toList())) {
             return true;
@@ -73,7 +73,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
             Optional<String> keeper = keeperOfSnapshots(metadata, request.snapshot());
             if (request.isDone()
                     && metadata.snapshots().stream().allMatch(each -> each.sequenceNumber() >= request.snapshot())) {
-                run.log().tables().removed(request);
+                run.tables().removed(request);
             } else if (keeper.isPresent() && !request.keyHash().isEmpty()) {
                 throw new TableException("Erased rows stay. " + keeper.get());
             }
@@ -193,7 +193,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
     }
 
     private RowRemoval save(RowRemoval request) {
-        run.log().tables().report(request);
+        run.tables().report(request);
         return request;
     }
 }

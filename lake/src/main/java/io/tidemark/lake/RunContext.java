@@ -1,7 +1,8 @@
 package io.tidemark.lake;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.table.TableRegistry;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
@@ -13,7 +14,8 @@ import java.util.function.BooleanSupplier;
  * @param sweeps when each table was last swept, by name. It outlives the run.
  */
 record RunContext(
-        Tidemark log,
+        Log log,
+        TableRegistry tables,
         SchemaLookup schemas,
         TableCatalog catalog,
         Clock clock,

@@ -34,7 +34,7 @@ final class TableCopy {
         CopyPosition from = table.position();
         // Read the ends after the table. Otherwise a rival could have copied beyond them.
         if (ends.isEmpty()) {
-            ends = LogCopier.offsetsOf(run.log(), topic);
+            ends = LogCopier.offsetsOf(run.log().partitions(), topic);
             checkNotAhead(from);
         }
         TableColumns listed = topic.config().tableColumns();
@@ -81,7 +81,7 @@ final class TableCopy {
         TableLayout layout =
                 new TableLayout(row, ColumnTags.decode(table.metadata().properties()));
         return new LogCopier(
-                        run.log(),
+                        run.log().multiFetcher(),
                         topic.name(),
                         new RowConverter(layout, columns, decoder, hasDerived),
                         bounds,

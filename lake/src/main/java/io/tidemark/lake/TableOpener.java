@@ -1,6 +1,7 @@
 package io.tidemark.lake;
 
-import io.tidemark.Tidemark;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
+import io.tidemark.table.TableRegistry;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.Topic;
 import java.time.Clock;
@@ -20,12 +21,14 @@ final class TableOpener {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableOpener.class);
 
-    private final Tidemark log;
+    private final TableRegistry tables;
+    private final PartitionOffsetsAndSizeReader partitions;
     private final TableCatalog catalog;
     private final Clock clock;
 
-    TableOpener(Tidemark log, TableCatalog catalog, Clock clock) {
-        this.log = log;
+    TableOpener(TableRegistry tables, PartitionOffsetsAndSizeReader partitions, TableCatalog catalog, Clock clock) {
+        this.tables = tables;
+        this.partitions = partitions;
         this.catalog = catalog;
         this.clock = clock;
     }
@@ -65,8 +68,7 @@ final class TableOpener {
 
     private void addEntry(IcebergTable table, StoredTable stored, Optional<Topic> source, String location) {
         // A drop marks the item before it removes the entry. So this read tells a drop from a loss.
-        Optional<String> reported = log.tables()
-                .find(stored.topic())
+        Optional<String> reported = tables.find(stored.topic())
                 .filter(found -> found.createdAt().equals(stored.createdAt()) && !found.dropping())
                 .orElseThrow(() -> new LostRaceException("it was dropped"))
                 .progress()
@@ -84,8 +86,8 @@ final class TableOpener {
             // A creation that stopped before its commit has left at most such a file, which names no rows.
             Topic topic = source.orElseThrow(() -> new TableException(
                     "The table's files in " + location + " are gone. Restore them, or drop the table."));
-            log.tables().requestUnfinishedErasures(topic);
-            table.create(topic, location, LogCopier.offsetsOf(log, topic));
+            tables.requestUnfinishedErasures(topic);
+            table.create(topic, location, LogCopier.offsetsOf(partitions, topic));
             reported.ifPresent(file -> LOG.atWarn()
                     .addKeyValue("table", stored.name())
                     .log("the files of a table are gone, so it starts again"));

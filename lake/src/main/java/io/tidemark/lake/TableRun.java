@@ -76,7 +76,9 @@ final class TableRun {
             return false;
         }
         boolean hasMore = attempt(
-                Step.OPEN, () -> work(new TableOpener(run.log(), run.catalog(), run.clock()).open(stored, source)));
+                Step.OPEN,
+                () -> work(new TableOpener(run.tables(), run.log().partitions(), run.catalog(), run.clock())
+                        .open(stored, source)));
         if (errors.containsKey(Step.OPEN)) {
             report(stored.progress());
         }
@@ -88,7 +90,7 @@ final class TableRun {
         return copy.isPresent()
                 || expiry.isPresent()
                 || stored.progress().refusedColumns().repairRequestedAt().isPresent()
-                || !run.log().tables().removals(stored).isEmpty();
+                || !run.tables().removals(stored).isEmpty();
     }
 
     private boolean work(IcebergTable table) {
@@ -202,7 +204,7 @@ final class TableRun {
     private void report(TableProgress reached) {
         TableProgress progress = reached.with(
                 errors.values().stream().findFirst().or(reached::error), repairRequest, rowsWithError, obstacle);
-        run.log().tables().report(stored, progress);
+        run.tables().report(stored, progress);
         stored = new StoredTable(stored.topic(), stored.topicId(), stored.createdAt(), stored.dropping(), progress);
     }
 }

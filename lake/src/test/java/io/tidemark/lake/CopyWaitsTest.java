@@ -26,7 +26,7 @@ final class CopyWaitsTest {
                 .alterConfigs(log.topic().name(), List.of(TopicConfigChange.set(TopicConfig.TABLE_ENABLE, "true"))));
         RemoteProcess process = new RemoteProcess(log);
         Lake lake = new Lake(
-                process.tidemark,
+                process.tidemark.services(),
                 new DirectoryCatalog(root, new DirectoryFiles(false), false),
                 ManualClock.atSystemTime());
 

@@ -25,7 +25,7 @@ class DirectoryCatalogTest {
     }
 
     private LakeReport run(DirectoryCatalog catalog) {
-        return new Lake(lake.log, catalog, lake.clock).run(() -> true);
+        return new Lake(lake.log.services(), catalog, lake.clock).run(() -> true);
     }
 
     @Test

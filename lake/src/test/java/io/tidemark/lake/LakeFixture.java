@@ -3,7 +3,7 @@ package io.tidemark.lake;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.PartitionBatch;
@@ -58,7 +58,7 @@ final class LakeFixture {
     static final String ORDERS = "orders";
 
     final TestEnvironment world = new TestEnvironment(1);
-    final Tidemark log = world.process();
+    final TestProcess log = world.process();
     final ManualClock clock = ManualClock.atSystemTime();
     final Path root;
 
@@ -164,11 +164,11 @@ final class LakeFixture {
 
     /** Starts a process whose every call to the log's stores and to the files is one of these steps. */
     Lake process(Steps steps) {
-        return new Lake(world.process(steps), new DirectoryCatalog(root, steps.files(), false), clock);
+        return new Lake(world.process(steps).services(), new DirectoryCatalog(root, steps.files(), false), clock);
     }
 
     Lake process(Lake.Limits limits) {
-        return new Lake(world.process(), catalog(), clock, limits);
+        return new Lake(world.process().services(), catalog(), clock, limits);
     }
 
     /** Runs a new process to its end. */

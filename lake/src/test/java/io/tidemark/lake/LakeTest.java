@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
@@ -479,7 +479,7 @@ class LakeTest {
                 return super.getAllEventuallyConsistent(keys);
             }
         };
-        Tidemark log = new Tidemark(
+        TestProcess log = new TestProcess(
                 new InterceptedObjectStore(lake.world.objects(), StoreInterceptor.NONE),
                 table,
                 lake.world.environment());
@@ -487,7 +487,7 @@ class LakeTest {
         List<Integer> copied = new ArrayList<>();
         for (int run = 0; run < 3; run++) {
             batchesLeft.set(1_200);
-            new Lake(log, lake.catalog(), lake.clock).run(() -> true);
+            new Lake(log.services(), lake.catalog(), lake.clock).run(() -> true);
             copied.add(lake.copied().size());
             lake.world.passes(Duration.ofMinutes(1));
         }

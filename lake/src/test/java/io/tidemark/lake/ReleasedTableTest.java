@@ -3,7 +3,7 @@ package io.tidemark.lake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.ops.migration.release.SampleWriter;
 import io.tidemark.store.RuntimeEnvironment;
@@ -35,9 +35,9 @@ class ReleasedTableTest {
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             Clock clock = sample.clock();
             RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run);
-            Tidemark log = new Tidemark(store.objects(), store.items(), environment);
+            TestProcess log = new TestProcess(store.objects(), store.items(), environment);
 
-            LakeReport report = new Lake(log, catalog, clock).run(() -> true);
+            LakeReport report = new Lake(log.services(), catalog, clock).run(() -> true);
 
             assertThat(report.failedTables()).isEmpty();
             assertThat(report.rows()).isEqualTo(3);

@@ -3,7 +3,7 @@ package io.tidemark.lake;
 import static io.tidemark.lake.LakeFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.maintenance.GapWriter;
@@ -55,11 +55,11 @@ class RestoredLogRowsTest {
 
         new LogSwitch(restored.objects(), restored.items(), restored.environment())
                 .follow(Optional.of(lake.world.items()));
-        Tidemark log = restored.process();
+        TestProcess log = restored.process();
         Bytes batch = BatchWriter.write(
                 List.of(LakeFixture.record(1, "b")), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
         TestEnvironment.value(TestEnvironment.produce(log, LakeFixture.partition(ORDERS, 0), batch));
-        LakeReport report = new Lake(log, lake.catalog(), lake.clock).run(() -> true);
+        LakeReport report = new Lake(log.services(), lake.catalog(), lake.clock).run(() -> true);
 
         assertThat(report.failedTables()).isEmpty();
         assertThat(report.missedOffsets()).isZero();

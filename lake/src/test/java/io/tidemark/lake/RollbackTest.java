@@ -144,7 +144,7 @@ class RollbackTest {
         LakeFixture moved = new LakeFixture(other.resolve("moved"));
         LakeFixture.copy(lake.root, moved.root);
 
-        new Lake(lake.log, moved.catalog(), lake.clock).run(() -> true);
+        new Lake(lake.log.services(), moved.catalog(), lake.clock).run(() -> true);
 
         assertThat(moved.copied()).isEqualTo(lake.expected);
     }

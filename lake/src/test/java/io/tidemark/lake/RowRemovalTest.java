@@ -94,7 +94,7 @@ class RowRemovalTest {
     }
 
     private void erase(String key, String origin) {
-        List<Long> ends = LogCopier.offsetsOf(lake.log, topic()).stream()
+        List<Long> ends = LogCopier.offsetsOf(lake.log.log().partitions(), topic()).stream()
                 .map(PartitionOffsets::highWatermark)
                 .toList();
         lake.log.tableAdmin().erase(topic().name(), Optional.of(topic()), Bytes.utf8(key), origin, ends);

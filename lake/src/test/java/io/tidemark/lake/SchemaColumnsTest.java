@@ -335,7 +335,7 @@ class SchemaColumnsTest {
         append(avroField("'int'", "1"));
         FaultInjector faults = new FaultInjector().fail(call -> call.isFor(SchemaItem.key(1)));
 
-        assertThat(new Lake(lake.world.process(faults), lake.catalog(), lake.clock)
+        assertThat(new Lake(lake.world.process(faults).services(), lake.catalog(), lake.clock)
                         .run(() -> true)
                         .failedTables())
                 .containsExactly(ORDERS);
@@ -353,7 +353,7 @@ class SchemaColumnsTest {
         append(avroField("'int'", "1"));
         FaultInjector calls = new FaultInjector();
 
-        new Lake(lake.world.process(calls), lake.catalog(), lake.clock).run(() -> true);
+        new Lake(lake.world.process(calls).services(), lake.catalog(), lake.clock).run(() -> true);
 
         assertThat(calls.count()).isLessThan(40);
         assertThat(rows()).hasSize(499).endsWith("null|1");

@@ -1,6 +1,6 @@
 package io.tidemark.server;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Maintains all topics now, for a test that then looks at the result. */
-record ImmediateMaintenance(Tidemark tidemark, RuntimeEnvironment environment) {
+record ImmediateMaintenance(MaintenanceRunner maintenance, TopicAdmin topicAdmin, RuntimeEnvironment environment) {
     /** A step is skipped if an append has sealed the same tail meanwhile. The next run then does the rest. */
     private static final int MAX_RUNS = 10;
 
@@ -22,11 +22,10 @@ record ImmediateMaintenance(Tidemark tidemark, RuntimeEnvironment environment) {
     void run() {
         environment.sleeper().sleep(PAUSE);
         for (int run = 0; run < MAX_RUNS; run++) {
-            MaintenanceReport report = tidemark.maintenance()
-                    .run(new MaintenanceRequest(
-                            MaintenanceRunner.MAX_RUN_TIME,
-                            Set.of(),
-                            tidemark.topics().all().stream().map(Topic::name).collect(Collectors.toSet())));
+            MaintenanceReport report = maintenance.run(new MaintenanceRequest(
+                    MaintenanceRunner.MAX_RUN_TIME,
+                    Set.of(),
+                    topicAdmin.all().stream().map(Topic::name).collect(Collectors.toSet())));
             if (!report.failed().isEmpty()) {
                 throw new IllegalStateException("Maintenance has failed: " + report.failed());
             }

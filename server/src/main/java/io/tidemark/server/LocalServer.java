@@ -1,8 +1,7 @@
 package io.tidemark.server;
 
-import io.tidemark.Tidemark;
+import io.tidemark.LogStores;
 import io.tidemark.TidemarkSettings;
-import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
@@ -12,7 +11,6 @@ import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.cluster.cost.SharedUsage;
 import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.record.UnreadableDataException;
-import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.Security;
 import io.tidemark.server.cost.CostRoute;
@@ -28,6 +26,7 @@ import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.server.runtime.ServerPool;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.retry.RetryingItemStore;
@@ -163,20 +162,21 @@ public final class LocalServer implements AutoCloseable {
                 ? steps.map(index -> new TimeStepFile(directory.path().resolve("time-steps"), index))
                 : Optional.empty();
         stepFile.ifPresent(TimeStepFile::load);
-        Tidemark tidemark = new Tidemark(
-                storeMetrics.metered(stores.objects()),
-                steps.isPresent() ? steps.get() : items,
-                system.storage(),
-                new TidemarkSettings(
-                                options.maintenanceSettings(System.getenv()).withMergeMemoryBytes(heap.mergeBytes()),
-                                options.maxTransactionTimeout(),
-                                heap.bytes(ServerPool.RECENT_BATCHES),
-                                /* sealsInBackground= */ true)
-                        .withTopicDefaults(options.topicDefaults())
-                        .withCommitInterval(options.commitIntervalOrDefault())
-                        .withMaxEarlyFlushes(options.maxEarlyFlushes()));
+        ObjectStore objects = storeMetrics.metered(stores.objects());
+        LogStores logStores = steps.isPresent()
+                ? LogStores.withTimeIndex(objects, steps.get(), system.storage())
+                : LogStores.of(objects, items, system.storage());
+        TidemarkSettings settings = new TidemarkSettings(
+                        options.maintenanceSettings(System.getenv()).withMergeMemoryBytes(heap.mergeBytes()),
+                        options.maxTransactionTimeout(),
+                        heap.bytes(ServerPool.RECENT_BATCHES),
+                        /* sealsInBackground= */ true)
+                .withTopicDefaults(options.topicDefaults())
+                .withCommitInterval(options.commitIntervalOrDefault())
+                .withMaxEarlyFlushes(options.maxEarlyFlushes());
+        HandlerDependencies connected = HandlerDependencies.connect(logStores, settings, CLUSTER_ID);
         try {
-            return start(stores, system, options, tidemark, storeMetrics, security, stepFile);
+            return start(stores, system, options, connected, storeMetrics, security, stepFile);
         } catch (StartupException e) {
             security.ifPresent(Security::close);
             throw e;
@@ -187,7 +187,7 @@ public final class LocalServer implements AutoCloseable {
             ItemAndObjectStores stores,
             ServerEnvironment system,
             ServerOptions options,
-            Tidemark tidemark,
+            HandlerDependencies connected,
             StoreMetrics storeMetrics,
             Optional<Security> security,
             Optional<TimeStepFile> stepFile)
@@ -195,17 +195,18 @@ public final class LocalServer implements AutoCloseable {
         BrokerSettings settings = SecuritySetup.brokerSettings(options, security);
         LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(
                 CLUSTER_ID, options.location(), new EnvironmentVariables(System.getenv()), system);
-        HandlerDependencies service =
-                new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
-        tidemark.topics().limitSubscribedPartitions(service.delivery().maxPartitions());
-        tidemark.useFilters(new DeliveryFilters(service.schemas().lookup()));
-        RecordSchemas.connect(tidemark, service.schemas(), system.clock());
+        HandlerDependencies service = connected.with(delivery.access());
+        service.log().topics().limitSubscribedPartitions(service.delivery().maxPartitions());
         LocalTables maintain = new LocalTables(
-                new MaintenanceJob(service), tidemark, service.schemas().lookup(), options.location(), system.clock());
+                new MaintenanceJob(service),
+                service.services(),
+                service.schemas().lookup(),
+                options.location(),
+                system.clock());
         Job wake = new DeliveryTriggerJob(service);
         ServerHeap heap = options.heap(security.isPresent());
         HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake), heap, system);
-        tidemark.queues().onEvents(new QueueEventMetrics(dispatcher.registry()));
+        service.consumers().queues().onEvents(new QueueEventMetrics(dispatcher.registry()));
         security.ifPresent(logins -> dispatcher.add(new AccessRoutes(CLUSTER_ID, logins.rules()).byId()));
         HttpListener listener = open(
                 "--port", options.port(), port -> HttpListener.prepare(port, options.access(), dispatcher, security));
@@ -214,7 +215,7 @@ public final class LocalServer implements AutoCloseable {
                     options,
                     port -> KafkaServer.start(
                             new InetSocketAddress(options.access().host(), port),
-                            tidemark,
+                            service.services(),
                             CLUSTER_ID,
                             settings,
                             NetworkLimits.of(heap),
@@ -233,11 +234,12 @@ public final class LocalServer implements AutoCloseable {
                     maintain, service.invocations(), options.maintenanceInterval(), system);
             Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()
                     ? Optional.of(new GroupHttpApiAndLagMetric(
-                            CLUSTER_ID, kafka.ownClientConfigs(), tidemark, system, dispatcher.registry()))
+                            CLUSTER_ID, kafka.ownClientConfigs(), service.log(), system, dispatcher.registry()))
                     : Optional.empty();
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
             Optional<QueueLagMetric> queueLag = options.measuresQueueLag()
-                    ? Optional.of(new QueueLagMetric(tidemark.queues().admin(), system, dispatcher.registry()))
+                    ? Optional.of(
+                            new QueueLagMetric(service.consumers().queues().admin(), system, dispatcher.registry()))
                     : Optional.empty();
             maintain.addMetricsTo(dispatcher.registry());
             delivery.addMetricsTo(dispatcher.registry());
@@ -246,10 +248,15 @@ public final class LocalServer implements AutoCloseable {
             CostRoute cost = startCost(stores, system, options, storeMetrics, kafka);
             dispatcher.add(cost.byId(CLUSTER_ID));
             OverviewRoutes overview = new OverviewRoutes(
-                    CLUSTER_ID, kafka.membership(), security.map(Security::certificate), tidemark.subscriptions());
+                    CLUSTER_ID,
+                    kafka.membership(),
+                    security.map(Security::certificate),
+                    service.consumers().subscriptions());
             dispatcher.add(overview.byId());
-            dispatcher.add(new IcebergCatalogRoutes(tidemark.tables(), storeMetrics.metered(stores.objects())).byId());
-            delivery.start(tidemark, wake, service.invocations());
+            dispatcher.add(
+                    new IcebergCatalogRoutes(service.operations().tables(), storeMetrics.metered(stores.objects()))
+                            .byId());
+            delivery.start(service.consumers(), service.log().newRecords(), wake, service.invocations());
             stepFile.ifPresent(TimeStepFile::delete);
             return new LocalServer(
                     stores,
@@ -259,7 +266,10 @@ public final class LocalServer implements AutoCloseable {
                             groups,
                             queueLag,
                             maintenance,
-                            new ImmediateMaintenance(tidemark, system.storage()),
+                            new ImmediateMaintenance(
+                                    service.operations().maintenance(),
+                                    service.log().topics(),
+                                    system.storage()),
                             maintain,
                             delivery,
                             storeMetrics,

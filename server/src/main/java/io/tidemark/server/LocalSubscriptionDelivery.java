@@ -1,7 +1,7 @@
 package io.tidemark.server;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.Tidemark;
+import io.tidemark.Consumers;
 import io.tidemark.api.DeliveryVariables;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.background.Job;
@@ -11,6 +11,7 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.function.QueueFunctionService;
 import io.tidemark.record.UnreadableDataException;
@@ -100,17 +101,16 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
      * @param wake the job that restarts deliveries, for example after a failure. This class invokes it every
      *     minute, as a schedule does on AWS.
      */
-    void start(Tidemark tidemark, Job wake, InvocationRunner invocations) {
+    void start(Consumers consumers, NewRecordsWatcher newRecords, Job wake, InvocationRunner invocations) {
         if (isActive) {
-            SubscriptionService all = tidemark.subscriptions();
-            QueueFunctionService functions = tidemark.queueFunctions();
+            SubscriptionService all = consumers.subscriptions();
+            QueueFunctionService functions = consumers.queueFunctions();
             releaseLeases(all::releaseLeases);
             releaseLeases(functions::releaseLeases);
             queues = Optional.of(functions);
             subscriptions = Optional.of(all);
-            tidemark.newRecords()
-                    .onSubscribedChange(all.wakingOn(this::run, this::deliver)
-                            .andThen(functions.wakingOn(this::run, this::deliverQueue)));
+            newRecords.onSubscribedChange(
+                    all.wakingOn(this::run, this::deliver).andThen(functions.wakingOn(this::run, this::deliverQueue)));
             schedule = Optional.of(new ScheduledFunctionInvoker(
                     metrics.measuring(wake), invocations, Optional.of(SCHEDULE), environment));
             run(() -> all.wakeAll(this::deliver));

@@ -2,7 +2,7 @@ package io.tidemark.server;
 
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.Tidemark;
+import io.tidemark.TidemarkServices;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
@@ -31,7 +31,7 @@ final class LocalTables implements Job, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalTables.class);
 
     private final Job maintenance;
-    private final Tidemark tidemark;
+    private final TidemarkServices services;
     private final SchemaLookup schemas;
     private final StorageBackend location;
     private final Clock clock;
@@ -52,17 +52,18 @@ final class LocalTables implements Job, AutoCloseable {
 
     /** The only code here that names types which need Iceberg. */
     private record Opened(DirectoryCatalog catalog, Lake lake) {
-        static Opened in(StorageBackend location, Tidemark tidemark, SchemaLookup schemas, Clock clock) {
+        static Opened in(StorageBackend location, TidemarkServices services, SchemaLookup schemas, Clock clock) {
             DirectoryCatalog catalog = location instanceof StorageBackend.Directory directory
                     ? new DirectoryCatalog(directory.path().resolve("tables"))
                     : DirectoryCatalog.temporary();
-            return new Opened(catalog, new Lake(tidemark, schemas, catalog, clock));
+            return new Opened(catalog, new Lake(services, schemas, catalog, clock));
         }
     }
 
-    LocalTables(Job maintenance, Tidemark tidemark, SchemaLookup schemas, StorageBackend location, Clock clock) {
+    LocalTables(
+            Job maintenance, TidemarkServices services, SchemaLookup schemas, StorageBackend location, Clock clock) {
         this.maintenance = maintenance;
-        this.tidemark = tidemark;
+        this.services = services;
         this.schemas = schemas;
         this.location = location;
         this.clock = clock;
@@ -111,7 +112,7 @@ final class LocalTables implements Job, AutoCloseable {
             return;
         }
         if (opened.isEmpty()) {
-            opened = Optional.of(Opened.in(location, tidemark, schemas, clock));
+            opened = Optional.of(Opened.in(location, services, schemas, clock));
         }
         Instant end = clock.instant().plus(time);
         LakeReport report = opened.orElseThrow()
@@ -125,7 +126,8 @@ final class LocalTables implements Job, AutoCloseable {
     }
 
     private boolean hasTables() {
-        return !tidemark.tables().jobs().isEmpty() || !tidemark.tables().list().isEmpty();
+        return !services.operations().tables().jobs().isEmpty()
+                || !services.operations().tables().list().isEmpty();
     }
 
     /** Lets a run commit what it has read, and waits for that. */

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
@@ -214,7 +214,7 @@ class LocalSubscriptionDeliveryIT {
     /** Appends a record, and delivers it in a process that ends in the middle of the call. */
     private void leaveLeaseBehind() {
         try (EmbeddedStore store = EmbeddedStore.open(data)) {
-            Tidemark log = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+            TestProcess log = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
             NewRecord tea = new NewRecord(0, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
             TestEnvironment.value(TopicEnvironment.produce(log, 0, BatchWriter.plain(List.of(tea), Optional.empty())));
             SubscriptionService subscriptions = log.subscriptions();

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.invocation.CallContext;
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the lag that a server exports. {@link LocalSubscriptionDeliveryIT} tests the counters. */
 class SubscriptionMetricsTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final HandlerDependencies service = new HandlerDependencies(env.process(), "test", env.clock());
+    private final TestProcess process = env.process();
+    private final HandlerDependencies service = TestDependencies.of(process, "test", env.clock());
     private final SubscriptionMetrics metrics = new SubscriptionMetrics();
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
@@ -42,9 +45,9 @@ class SubscriptionMetricsTest {
                 Optional.empty(),
                 List.of(),
                 Duration.ZERO);
-        TopicEnvironment.value(service.tidemark().subscriptions().put(request, 1));
+        TopicEnvironment.value(service.consumers().subscriptions().put(request, 1));
         TopicEnvironment.value(TopicEnvironment.produce(
-                service.tidemark(), 0, RawBatchBuilder.plain("v", env.clock().millis())));
+                process, 0, RawBatchBuilder.plain("v", env.clock().millis())));
         env.passes(Duration.ofMinutes(20));
     }
 

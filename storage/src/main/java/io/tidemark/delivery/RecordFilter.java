@@ -3,7 +3,7 @@ package io.tidemark.delivery;
 import io.tidemark.common.ResultOrError;
 import java.util.List;
 
-/** Chooses the records of one call to a subscriber. It is internal, and may change. Used by one thread. */
+/** Chooses the records of one call to a subscriber. Used by one thread. */
 @FunctionalInterface
 public interface RecordFilter {
     /** Stands for a subscription without filters. */

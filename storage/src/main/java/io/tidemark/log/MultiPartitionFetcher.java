@@ -20,16 +20,19 @@ public final class MultiPartitionFetcher {
 
     private final FetchPrefetcher prefetcher;
     private final PartitionOffsetsAndSizeReader descriptions;
+    private final RecentHeads recentHeads;
     private final PartitionReader reader;
     private final RuntimeEnvironment environment;
 
     public MultiPartitionFetcher(
             FetchPrefetcher prefetcher,
             PartitionOffsetsAndSizeReader descriptions,
+            RecentHeads recentHeads,
             PartitionReader reader,
             RuntimeEnvironment environment) {
         this.prefetcher = prefetcher;
         this.descriptions = descriptions;
+        this.recentHeads = recentHeads;
         this.reader = reader;
         this.environment = environment;
     }
@@ -39,9 +42,24 @@ public final class MultiPartitionFetcher {
      *
      * @param maxSizeBytes maximum size of all batches together. As in Kafka, the first batch is returned even if it is
      *     too large. If no space is left for a partition, its result has watermarks but no batches.
-     * @param buffers allocates the buffers that batches are read into
+     * @param buffers allocates a buffer of the given size, on any thread. The returned batches are valid until the
+     *     caller reuses these buffers. If it returns an empty buffer, that partition gets a result without batches.
      */
-    public List<FetchResult> fetch(
+    public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {
+        return fetch(requests, maxSizeBytes, RecentHeads.NONE, buffers);
+    }
+
+    /**
+     * Works like {@link #fetch(List, int, IntFunction)}, but uses the heads that this process has seen in the last half
+     * second. So the offsets in a result can be that old. Use it for a reader that then waits with a {@link
+     * NewRecordsWatcher}.
+     */
+    public List<FetchResult> fetchRecent(
+            List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {
+        return fetch(requests, maxSizeBytes, recentHeads, buffers);
+    }
+
+    private List<FetchResult> fetch(
             List<FetchRequest> requests, int maxSizeBytes, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
         return reader.sharingDownloads(
                 requests.size(),

@@ -75,7 +75,12 @@ public final class PartitionFetcher {
         }
     }
 
-    /** See {@link io.tidemark.Tidemark#fetchFromTime}. */
+    /**
+     * Reads from the offset that {@link ListOffsetsService#findOffsetsOrEnd} finds, with fewer requests than the two
+     * calls need. Ignores the offset and the maximum wait of the request.
+     *
+     * @param timestamp epoch milliseconds, or a special value of {@link ListOffsetsRequest.OffsetQuery}
+     */
     public ResultOrError<FetchedFromTime> fetchFromTime(long timestamp, FetchRequest request) {
         return PartitionErrorConverter.guard(
                 request.partition(),

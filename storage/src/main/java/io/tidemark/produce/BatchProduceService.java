@@ -47,10 +47,13 @@ public final class BatchProduceService {
     /** The objects and the text of one entry in a list of invalid records. */
     private static final int RECORD_ERROR_BYTES = 256;
 
-    private static final ValueCheck WITHOUT_REGISTRY = (value, headers) -> Optional.of(new KafkaErrorDetails(
-            KafkaError.POLICY_VIOLATION,
-            "The topic has " + TopicConfig.SCHEMA_VALIDATE + ", but this process has no schema registry. Write through"
-                    + " the HTTP API or the Kafka port."));
+    /** The value checks of a process without a schema registry. They refuse every value. */
+    public static final Function<TopicName, ValueCheck> NO_REGISTRY =
+            _ -> (value, headers) -> Optional.of(new KafkaErrorDetails(
+                    KafkaError.POLICY_VIOLATION,
+                    "The topic has " + TopicConfig.SCHEMA_VALIDATE
+                            + ", but this process has no schema registry. Write through"
+                            + " the HTTP API or the Kafka port."));
 
     private final GrowthMemory growth = new GrowthMemory(HeapShare.GROWN_BATCHES.bytes() * 7 / 8);
     private final MemoryBudget recordErrors = new MemoryBudget("record_errors", HeapShare.GROWN_BATCHES.bytes() / 8);
@@ -62,14 +65,17 @@ public final class BatchProduceService {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
     private final RetentionWarnings retentionWarnings;
-    private volatile Function<TopicName, ValueCheck> valueChecks = topic -> WITHOUT_REGISTRY;
+    private final Function<TopicName, ValueCheck> valueChecks;
 
+    /** @param valueChecks creates the check for one batch of a topic that validates its values */
     public BatchProduceService(
             ObjectStore objects,
             TopicAndPartitionFinder partitions,
             TailWriter tails,
             TransactionPartitionAdder partitionAdder,
+            Function<TopicName, ValueCheck> valueChecks,
             RuntimeEnvironment environment) {
+        this.valueChecks = valueChecks;
         this.partitions = partitions;
         this.validator = new BatchValidator(
                 ProduceLimits.MAX_APPENDED_INFLATED_BYTES, tails.steps().isPresent());
@@ -130,11 +136,6 @@ public final class BatchProduceService {
             stored.complete(null);
             answered.complete(null);
         }
-    }
-
-    /** Sets what creates the check for each batch of a topic that validates its values. */
-    public void checkValuesWith(Function<TopicName, ValueCheck> checks) {
-        valueChecks = checks;
     }
 
     /** Checks a batch by the rules of its topic, and returns what to store. */

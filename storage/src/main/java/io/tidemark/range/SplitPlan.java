@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next part of a read or a histogram, cut into splits that can be read side by side. It is internal, and may change.
+ * The next part of a read or a histogram, cut into splits that can be read side by side.
  *
  * @param splits by partition, and in each partition in the order of the read
  * @param nextToken has all that the splits lack. A read that follows always has one.

@@ -34,7 +34,15 @@ public final class TimeRangeService {
         this.environment = environment;
     }
 
-    /** See {@link io.tidemark.Tidemark#readRange}. */
+    /**
+     * Reads one page of the records between two times, from all selected partitions. The first page fixes where each
+     * partition ends. Each record that exists during the whole read is returned exactly once.
+     *
+     * @param pageToken empty for the first page, then the token of the page before. With {@code latest}, a query
+     *     that follows gets only the records that are appended from now on.
+     * @param searched gets the sizes of the stored batches that the call has searched, on any thread. For a query
+     *     without a text or filter, these are only the batches that gave no record.
+     */
     public ResultOrError<RangePage> read(
             RangeQuery query, Optional<String> pageToken, PageLimits limits, LongConsumer searched) {
         Optional<Topic> known = pageToken.flatMap(
@@ -65,7 +73,13 @@ public final class TimeRangeService {
                 && !cursors.value().stream().allMatch(PartitionCursor::isFinished);
     }
 
-    /** See {@link io.tidemark.Tidemark#histogram}. */
+    /**
+     * Counts the matches of a query in buckets of equal width. Without a time, the histogram begins with the oldest
+     * record or ends after the newest. Records without a timestamp are not counted.
+     *
+     * @param pageToken empty at first, then the token of the histogram before, to count further
+     * @param searched gets the sizes of the stored batches that the call has read, on any thread
+     */
     public ResultOrError<Histogram> histogram(
             RangeQuery query,
             int buckets,
@@ -80,7 +94,10 @@ public final class TimeRangeService {
         return count(query, new Bucketing.Equal(buckets), pageToken, deadline, searched);
     }
 
-    /** See {@link io.tidemark.Tidemark#histogram}. */
+    /**
+     * Counts the matches of a query in one bucket for each minute, hour, day, week, month or year of a time zone. The
+     * times of the query can cut the first and the last bucket.
+     */
     public ResultOrError<Histogram> histogram(
             RangeQuery query,
             ChronoUnit unit,

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Describes, repairs and drops tables for users. Thread-safe. Only for Tidemark's own modules; it may change in any release.
+ * Describes, repairs and drops tables for users. Thread-safe.
  *
  * <p>If the store is unavailable, a method throws {@link io.tidemark.store.StoreUnavailableException}. The caller can
  * safely repeat the call.

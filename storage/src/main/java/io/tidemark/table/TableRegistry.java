@@ -29,8 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a run which tables to copy and to drop, and stores what it reports. Thread-safe. Only for Tidemark's own
- * modules; it may change in any release.
+ * Tells a run which tables to copy and to drop, and stores what it reports. Thread-safe.
  *
  * <p>If the store is unavailable, a method throws {@link io.tidemark.store.StoreUnavailableException}. The caller can
  * safely repeat the call.

@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static io.tidemark.simulation.TopicEnvironment.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
@@ -29,7 +29,7 @@ final class SettingsOfLaterReleaseTest {
     private static final String LATER = "tidemark.later";
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final Tidemark log = env.process();
+    private final TestProcess log = env.process();
 
     @BeforeEach
     void storeUnknownConfig() {

@@ -6,7 +6,7 @@ import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -38,8 +38,8 @@ class InternalTopicWriterTest {
 
     @Test
     void oldLeaderIsFencedAfterAnotherServerTakesOver() {
-        Tidemark old = env.process();
-        Tidemark young = env.process();
+        TestProcess old = env.process();
+        TestProcess young = env.process();
         assertThat(value(old.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "old")))
                 .isZero();
         assertThat(value(append(old, "old", "a")).baseOffset()).isZero();
@@ -63,7 +63,7 @@ class InternalTopicWriterTest {
 
     @Test
     void internalTopicStoresTransactionalBatchesThatRepeatASequenceNumber() {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
         for (long transaction = 0; transaction < 2; transaction++) {
             ProducerEpoch producer =
@@ -88,7 +88,7 @@ class InternalTopicWriterTest {
             TopicEnvironment other = TopicEnvironment.inMemory(1);
             other.create(OFFSETS.topic(), 1);
             FaultInjector gate = new FaultInjector();
-            Tidemark process = other.process(gate);
+            TestProcess process = other.process(gate);
             value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), Duration.ofMinutes(1))));
@@ -101,7 +101,7 @@ class InternalTopicWriterTest {
         }
     }
 
-    private static ResultOrError<BatchAppendResult> append(Tidemark process, String leader, String value) {
+    private static ResultOrError<BatchAppendResult> append(TestProcess process, String leader, String value) {
         return process.internalTopicWriter()
                 .append(
                         new PartitionBatch(OFFSETS, plain(value, 1)),
@@ -111,7 +111,7 @@ class InternalTopicWriterTest {
     }
 
     private static ResultOrError<BatchAppendResult> append(
-            Tidemark process, ProducerEpoch producer, ProducerAndTransactionNumber transaction) {
+            TestProcess process, ProducerEpoch producer, ProducerAndTransactionNumber transaction) {
         return process.internalTopicWriter()
                 .append(
                         new PartitionBatch(

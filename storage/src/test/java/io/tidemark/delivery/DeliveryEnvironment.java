@@ -2,7 +2,7 @@ package io.tidemark.delivery;
 
 import static io.tidemark.simulation.TestEnvironment.value;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -40,7 +40,7 @@ final class DeliveryEnvironment {
     static final String NAME = "billing";
 
     final TopicEnvironment log;
-    final Tidemark process;
+    final TestProcess process;
     final FaultInjector faults = new FaultInjector();
 
     /** The record values that the subscriber's function has received: one list per call, in order. */

@@ -5,7 +5,7 @@ import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -328,7 +328,7 @@ final class SubscriptionDeletionTest {
     @ParameterizedTest
     @EnumSource(Stop.class)
     void repeatedDeletionCompletesOneThatStoppedAnywhere(Stop stop) {
-        Consumer<Tidemark> delete = process -> process.subscriptions().delete(TOPIC, NAME);
+        Consumer<TestProcess> delete = process -> process.subscriptions().delete(TOPIC, NAME);
         stopAtEachCall(stop, delete, (stopped, call) -> {
             assertThat(stopped.store.list(Optional.empty()))
                     .as("a redrive never outlives its owner, call %d", call)
@@ -353,7 +353,8 @@ final class SubscriptionDeletionTest {
         });
     }
 
-    private static void stopAtEachCall(Stop stop, Consumer<Tidemark> deletion, BiConsumer<Redriving, Integer> check) {
+    private static void stopAtEachCall(
+            Stop stop, Consumer<TestProcess> deletion, BiConsumer<Redriving, Integer> check) {
         for (int call = 1; ; call++) {
             Redriving stopped = new Redriving();
             FaultInjector stopping = new FaultInjector().stopAt(call, stop);

@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 final class DeleteRecordsTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void deleteRecordsNeverLowersTheLogStart() {
@@ -186,11 +186,11 @@ final class DeleteRecordsTest {
         }
     }
 
-    private static ResultOrError<Long> delete(Tidemark process, long before) {
+    private static ResultOrError<Long> delete(TestProcess process, long before) {
         return delete(process, new PartitionDeletion(0, Optional.of(before))).get(0);
     }
 
-    private static List<ResultOrError<Long>> delete(Tidemark process, PartitionDeletion... entries) {
+    private static List<ResultOrError<Long>> delete(TestProcess process, PartitionDeletion... entries) {
         return process.deleteRecords(new DeleteRecordsRequest(TopicEnvironment.TOPIC, List.of(entries)));
     }
 

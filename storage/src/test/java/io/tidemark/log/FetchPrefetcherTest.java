@@ -4,7 +4,7 @@ import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.producer.ProducerEpoch;
@@ -36,7 +36,7 @@ final class FetchPrefetcherTest {
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector calls = new FaultInjector();
-    private final Tidemark server = env.process(calls);
+    private final TestProcess server = env.process(calls);
 
     @Test
     void prefetchedResponseHasCurrentLogStartAndHighWatermark() {
@@ -125,7 +125,7 @@ final class FetchPrefetcherTest {
         assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(limit + 1);
 
         env.passes(FetchPrefetcher.MAX_AGE);
-        server.prefetcher().removeExpired();
+        server.log().prefetcher().removeExpired();
         prefetch(oneBatch(limit + 1));
         assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(limit + 2);
     }
@@ -158,7 +158,7 @@ final class FetchPrefetcherTest {
     void fetchCancelsPrefetchThatHasNotStarted() {
         append(PARTITION, 2);
         List<Runnable> queued = new ArrayList<>();
-        server.prefetcher().start(List.of(oneBatch(0)), queued::add);
+        server.log().prefetcher().start(List.of(oneBatch(0)), queued::add);
 
         assertThat(fetch(oneBatch(0))).isInstanceOf(FetchedBatches.class);
         queued.get(0).run();
@@ -207,7 +207,7 @@ final class FetchPrefetcherTest {
     }
 
     private void prefetch(FetchRequest request) {
-        server.prefetcher().start(List.of(request), Runnable::run);
+        server.log().prefetcher().start(List.of(request), Runnable::run);
     }
 
     private void append(TopicPartition partition, int batches) {

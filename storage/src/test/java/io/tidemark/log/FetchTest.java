@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.layout.BatchReference;
@@ -34,7 +34,7 @@ final class FetchTest {
     private static final Duration NO_WAIT = Duration.ZERO;
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void fetchFromOffsetInsideABatchReturnsTheWholeBatch() {
@@ -141,7 +141,8 @@ final class FetchTest {
     /** Runs one fetch, and returns its reads from the item store. Reads of batch data are not counted. */
     private StoreUsage.ItemReads itemReads(long offset, int sizeBytes) {
         StoreUsageCounter meter = new StoreUsageCounter();
-        Tidemark metered = new Tidemark(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
+        TestProcess metered =
+                new TestProcess(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
         assertThat(TopicEnvironment.fetch(metered, 0, offset, sizeBytes)).isInstanceOf(FetchedBatches.class);
         return meter.reading().itemReads();
     }
@@ -176,7 +177,7 @@ final class FetchTest {
     @Test
     void longPollingFetchReturnsBatchAppendedWhileItWaits() {
         List<Duration> pauses = new ArrayList<>();
-        Tidemark waiting = env.process(StoreInterceptor.NONE, environment(pauses, 3));
+        TestProcess waiting = env.process(StoreInterceptor.NONE, environment(pauses, 3));
 
         FetchedBatches fetched = (FetchedBatches) fetch(waiting, 0, Duration.ofSeconds(10));
 
@@ -187,7 +188,7 @@ final class FetchTest {
     @Test
     void fetchOnEmptyLogWaitsForTheRequestedTimeButAtMost20Seconds() {
         List<Duration> pauses = new ArrayList<>();
-        Tidemark waiting = env.process(StoreInterceptor.NONE, environment(pauses, Integer.MAX_VALUE));
+        TestProcess waiting = env.process(StoreInterceptor.NONE, environment(pauses, Integer.MAX_VALUE));
 
         assertThat(((FetchedBatches) fetch(waiting, 0, Duration.ofMillis(500))).batches())
                 .isEmpty();
@@ -289,11 +290,11 @@ final class FetchTest {
         return (FetchedBatches) TopicEnvironment.fetch(process, 0, offset, sizeBytes);
     }
 
-    private static FetchResult fetch(Tidemark process, TopicPartition partition, Optional<Integer> epoch) {
+    private static FetchResult fetch(TestProcess process, TopicPartition partition, Optional<Integer> epoch) {
         return process.fetch(new FetchRequest(partition, 0, PLENTY, IsolationLevel.READ_COMMITTED, NO_WAIT, epoch));
     }
 
-    private static FetchResult fetch(Tidemark process, long offset, Duration wait) {
+    private static FetchResult fetch(TestProcess process, long offset, Duration wait) {
         return process.fetch(new FetchRequest(
                 TopicEnvironment.partition(0),
                 offset,

@@ -7,7 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.ops.audit.AuditScope;
@@ -24,7 +24,7 @@ final class LargestTimestampTest {
     private static final int BATCHES = 33;
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void lookupFindsLargestPossibleTimestampWhereverItIsStored() {

@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
@@ -41,7 +41,7 @@ final class ListOffsetsTest {
             org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP;
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void emptyPartitionEndsAtOffsetZeroAndMatchesNoTimestamp() {
@@ -84,7 +84,7 @@ final class ListOffsetsTest {
                 .isZero();
     }
 
-    private static long offsetOrEnd(Tidemark process, long timestamp, IsolationLevel isolation) {
+    private static long offsetOrEnd(TestProcess process, long timestamp, IsolationLevel isolation) {
         OffsetQuery query = new OffsetQuery(TopicEnvironment.partition(0), timestamp, Optional.empty());
         return value(process.findOffsetsOrEnd(new ListOffsetsRequest(isolation, false, List.of(query)))
                 .get(0));
@@ -215,7 +215,7 @@ final class ListOffsetsTest {
     void storeFailureInOnePartitionDoesNotAffectLookupsInOthers() {
         value(produce(process, 0, plain("a", 100)));
         value(produce(process, 1, plain("b", 200)));
-        Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == CallType.GET_OBJECT));
+        TestProcess cut = env.process(new FaultInjector().fail(call -> call.kind() == CallType.GET_OBJECT));
 
         List<ResultOrError<OffsetLookupResult>> answers =
                 cut.listOffsets(request(entry(0, 50, Optional.empty()), entry(1, LATEST, Optional.empty())));

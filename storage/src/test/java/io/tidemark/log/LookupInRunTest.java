@@ -4,7 +4,7 @@ import static io.tidemark.log.RunTestTopic.keyed;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -91,8 +91,8 @@ final class LookupInRunTest {
         int start = random.nextInt(30);
         log.deleteBefore(log.name, start);
 
-        Tidemark local = process(/* isLocal= */ true);
-        Tidemark remote = process(/* isLocal= */ false);
+        TestProcess local = process(/* isLocal= */ true);
+        TestProcess remote = process(/* isLocal= */ false);
         for (long time = 0; time < times.size() + 50; time++) {
             long asked = time;
             Optional<Long> first = IntStream.range(start, times.size())
@@ -125,12 +125,12 @@ final class LookupInRunTest {
         return run;
     }
 
-    private Tidemark process(boolean isLocal) {
+    private TestProcess process(boolean isLocal) {
         FaultInjector store = isLocal ? new FaultInjector().local() : new FaultInjector();
-        return new Tidemark(usage.meteredKeepingLocality(log.objects(store)), log.items(), log.environment());
+        return new TestProcess(usage.meteredKeepingLocality(log.objects(store)), log.items(), log.environment());
     }
 
-    private Optional<Long> offsetAt(Tidemark process, long timeMs) {
+    private Optional<Long> offsetAt(TestProcess process, long timeMs) {
         return value(TestEnvironment.list(process, log.name, timeMs)).offset();
     }
 }

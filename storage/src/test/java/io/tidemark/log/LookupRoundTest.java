@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TimedLog.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -105,7 +105,7 @@ final class LookupRoundTest {
     }
 
     /** Returns for each partition its offset, -1 if nothing matches, or its error. */
-    private List<Object> lookUp(Tidemark reader) {
+    private List<Object> lookUp(TestProcess reader) {
         List<OffsetQuery> entries = IntStream.range(0, PARTITIONS)
                 .mapToObj(number -> new OffsetQuery(log.partition(number), timeOf(OFFSET), Optional.empty()))
                 .toList();

@@ -2,7 +2,7 @@ package io.tidemark.log;
 
 import static io.tidemark.simulation.TestEnvironment.value;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -39,7 +39,7 @@ final class LookupTestTopic {
     private static final long FIRST_INDEX_VERSION = 1;
 
     private final TestEnvironment env = new TestEnvironment(1);
-    private final Tidemark tidemark = env.process();
+    private final TestProcess tidemark = env.process();
     private final Topic topic = env.create(NAME.value(), 2, Map.of());
 
     /** Returns an encoded batch with one record for each timestamp. */

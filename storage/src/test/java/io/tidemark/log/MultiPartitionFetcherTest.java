@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.TopicEnvironment;
@@ -23,7 +23,7 @@ final class MultiPartitionFetcherTest {
     private static final int PLENTY = 1 << 20;
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(PARTITIONS);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     /** Size of each batch. All batches in these tests have the same size. */
     private final int size = appendToAll();

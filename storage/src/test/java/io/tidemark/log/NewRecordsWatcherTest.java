@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.PartitionHead;
@@ -48,12 +48,12 @@ final class NewRecordsWatcherTest {
     /** Old versions of items, which polls return in place of the current ones. */
     private final Map<ItemKey, Item> staleReplica = new HashMap<>();
 
-    private final Tidemark server = server();
+    private final TestProcess server = server();
     private final NewRecordsWatcher watcher = server.newRecords();
-    private final Tidemark other = env.process();
+    private final TestProcess other = env.process();
     private int polls;
 
-    private Tidemark server() {
+    private TestProcess server() {
         TidemarkSettings usual = TidemarkSettings.DEFAULT;
         ForwardingItemStore items = new ForwardingItemStore(env.items(calls)) {
             @Override
@@ -64,7 +64,7 @@ final class NewRecordsWatcherTest {
                 return found;
             }
         };
-        return new Tidemark(
+        return new TestProcess(
                 env.objects(calls),
                 items,
                 env.environment(),
@@ -336,7 +336,7 @@ final class NewRecordsWatcherTest {
         return producer;
     }
 
-    private static void append(Tidemark process) {
+    private static void append(TestProcess process) {
         value(produce(process, 0, plain("a", TopicEnvironment.START_MS)));
     }
 
@@ -361,7 +361,9 @@ final class NewRecordsWatcherTest {
     }
 
     private FetchResult fetchRecent(long offset, IsolationLevel isolation) {
-        return server.fetchRecent(List.of(request(offset, isolation)), 1 << 20, ByteBuffer::allocate)
+        return server.log()
+                .multiFetcher()
+                .fetchRecent(List.of(request(offset, isolation)), 1 << 20, ByteBuffer::allocate)
                 .get(0);
     }
 

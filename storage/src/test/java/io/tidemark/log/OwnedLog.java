@@ -2,7 +2,9 @@ package io.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.LogStores;
+import io.tidemark.TestProcess;
+import io.tidemark.TidemarkSettings;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.MemoryBudget;
@@ -22,7 +24,7 @@ class OwnedLog extends TestEnvironment {
 
     Topic topic;
     TimeStepIndex steps;
-    Tidemark owner;
+    TestProcess owner;
 
     OwnedLog(long seed, int partitions, Map<String, String> configs) {
         super(seed);
@@ -33,7 +35,8 @@ class OwnedLog extends TestEnvironment {
     /** Replaces the owner. An empty hint stands for a crash. */
     final void start(Bytes hint, long limitBytes, StoreInterceptor calls) {
         steps = new TimeStepIndex(items(calls), new MemoryBudget("time_steps", limitBytes));
-        owner = new Tidemark(objects(calls), steps, environment());
+        owner = new TestProcess(
+                LogStores.withTimeIndex(objects(calls), steps, environment()), TidemarkSettings.DEFAULT);
         if (!hint.isEmpty()) {
             steps.load(hint);
         }
@@ -50,7 +53,8 @@ class OwnedLog extends TestEnvironment {
 
     /** Returns the answer that needs no store, and checks it against the judge. */
     final Optional<ResultOrError<OffsetLookupResult>> atOnce(ListOffsetsRequest request) {
-        Optional<List<ResultOrError<OffsetLookupResult>>> answers = owner.listOffsetsAtOnce(request);
+        Optional<List<ResultOrError<OffsetLookupResult>>> answers =
+                owner.log().lookups().listAtOnce(request);
         answers.ifPresent(
                 quick -> assertThat(quick).as("%s", request).isEqualTo(process().listOffsets(request)));
         return answers.map(quick -> quick.get(0));

@@ -9,7 +9,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 final class PartitionOffsetsAndSizeReaderTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void partitionStatusContainsOffsetsAndSize() {

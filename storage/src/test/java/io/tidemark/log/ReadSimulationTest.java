@@ -4,7 +4,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
@@ -99,7 +99,7 @@ final class ReadSimulationTest {
 
         void compareReads() {
             List<Scan> scans = scanAll();
-            Tidemark reader = log.process();
+            TestProcess reader = log.process();
             IsolationLevel isolation = anyIsolation();
             List<OffsetQuery> queries = anyQueries(scans);
             List<ResultOrError<OffsetLookupResult>> answers =
@@ -116,7 +116,7 @@ final class ReadSimulationTest {
         }
 
         /** A limit must not change which records a reader gets first. */
-        private void compareFetches(Tidemark reader, OffsetQuery query, Scan scan, IsolationLevel isolation) {
+        private void compareFetches(TestProcess reader, OffsetQuery query, Scan scan, IsolationLevel isolation) {
             long start = scan.firstAtOrAfter(query.timestamp(), isolation)
                     .orElse(scan.offsets().end(isolation));
             int limit = random.nextBoolean() ? 1 : 1 + random.nextInt(40);
@@ -144,7 +144,7 @@ final class ReadSimulationTest {
             List<OffsetQuery> queries = anyQueries(moments.get(0));
             IsolationLevel isolation = anyIsolation();
             Runnable scan = () -> moments.add(scanAll());
-            Tidemark reader = log.process(new StoreInterceptor() {
+            TestProcess reader = log.process(new StoreInterceptor() {
                 private int callsLeft = 1 + random.nextInt(queries.size() + 4);
 
                 @Override

@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.simulation.TransactionWritingProcess.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.simulation.FaultInjector;
@@ -28,7 +28,7 @@ final class ReadableRangeReaderTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
     private final TransactionWritingProcess writer = new TransactionWritingProcess(env);
     private final FaultInjector calls = new FaultInjector();
-    private final Tidemark server = env.process(calls);
+    private final TestProcess server = env.process(calls);
 
     @Test
     void deletedRecordsAreNoLag() {

@@ -6,7 +6,7 @@ import static io.tidemark.sweep.SweepEnvironment.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.layout.BatchReference.Run;
@@ -96,8 +96,8 @@ final class RunReadingTest {
                     .as("%d bytes from offset %d", limit, offset)
                     .isEqualTo(expected.fetch(expected.name, offset, limit).bytes());
         }
-        Tidemark process = log.process();
-        Tidemark other = expected.process();
+        TestProcess process = log.process();
+        TestProcess other = expected.process();
         for (long time = -3; time < 500; time++) {
             assertThat(TestEnvironment.list(process, log.name, time))
                     .as("time %d", time)

@@ -2,7 +2,7 @@ package io.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
@@ -25,7 +25,7 @@ final class SmallObjectsOfFetchTest {
 
     @BeforeAll
     static void append() {
-        Tidemark writer = ENV.process();
+        TestProcess writer = ENV.process();
         Bytes batch = BatchWriter.plain(
                 List.of(new NewRecord(0, Optional.empty(), Optional.empty(), List.of())), Optional.empty());
         for (int partition = 0; partition < RECORDS.size(); partition++) {
@@ -37,7 +37,7 @@ final class SmallObjectsOfFetchTest {
 
     @Test
     void fetchEndsAfterAThousandSmallObjectsAndTheNextOneGoesOn() {
-        Tidemark reader = ENV.process(StoreInterceptor.NONE);
+        TestProcess reader = ENV.process(StoreInterceptor.NONE);
 
         assertThat(nextOffset(reader.fetch(from(0, 0)))).isEqualTo(1_001);
         assertThat(nextOffset(reader.fetch(from(0, 1_001)))).isEqualTo(1_100);
@@ -56,7 +56,7 @@ final class SmallObjectsOfFetchTest {
         assertThat(fetchAll(ENV.process(new FaultInjector().local()))).containsExactly(1_100L, 300L, 2L);
     }
 
-    private static List<Long> fetchAll(Tidemark reader) {
+    private static List<Long> fetchAll(TestProcess reader) {
         List<FetchRequest> requests =
                 IntStream.range(0, RECORDS.size()).mapToObj(i -> from(i, 0)).toList();
         return reader.fetch(requests, 8 * PLENTY, ByteBuffer::allocate).stream()

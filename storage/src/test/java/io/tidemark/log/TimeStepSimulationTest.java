@@ -3,7 +3,7 @@ package io.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
@@ -142,7 +142,7 @@ final class TimeStepSimulationTest {
             restart(hint);
         }
 
-        private void act(Tidemark process, int choice) {
+        private void act(TestProcess process, int choice) {
             passes(Duration.ofMillis(random.nextInt(40)));
             try {
                 if (choice < 66) {
@@ -167,7 +167,7 @@ final class TimeStepSimulationTest {
             }
         }
 
-        private void append(Tidemark process, boolean isTransactional) {
+        private void append(TestProcess process, boolean isTransactional) {
             if (isTransactional && producer.isEmpty()) {
                 sequences.clear();
                 producer = valueOf(process.initProducer(
@@ -217,7 +217,7 @@ final class TimeStepSimulationTest {
             return Math.max(0, times.get(times.size() - 1 - random.nextInt(among)) + random.nextInt(3) - 1);
         }
 
-        private void endTransaction(Tidemark process) {
+        private void endTransaction(TestProcess process) {
             times.add(clock().millis());
             producer = producer.flatMap(known -> valueOf(process.endTransaction(new EndTransactionRequest(
                             TRANSACTIONAL_ID, known.producerId(), known.epoch(), random.nextBoolean()))))
@@ -225,14 +225,14 @@ final class TimeStepSimulationTest {
             sequences.clear();
         }
 
-        private void maintain(Tidemark process) {
+        private void maintain(TestProcess process) {
             passes(Duration.ofHours(random.nextBoolean() ? 3 : 26));
             times.add(clock().millis());
             process.maintain(new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(topic.name())));
             producer = Optional.empty();
         }
 
-        private void trim(Tidemark process) {
+        private void trim(TestProcess process) {
             int number = anyPartition();
             PartitionHead.Offsets offsets = head(topic.partition(number)).offsets();
             long count = (offsets.high() - offsets.low()) / (1 + random.nextInt(8));
@@ -241,13 +241,13 @@ final class TimeStepSimulationTest {
                     List.of(new DeleteRecordsRequest.PartitionDeletion(number, Optional.of(offsets.low() + count)))));
         }
 
-        private void configure(Tidemark process, String name, String... values) {
+        private void configure(TestProcess process, String name, String... values) {
             process.topics()
                     .alterConfigs(
                             topic.name(), List.of(TopicConfigChange.set(name, values[random.nextInt(values.length)])));
         }
 
-        private void createAgain(Tidemark process) {
+        private void createAgain(TestProcess process) {
             // Meanwhile, the owner has the topic in its cache, and the judge does not.
             isRecreating = true;
             value(process.topics().delete(topic.name()));

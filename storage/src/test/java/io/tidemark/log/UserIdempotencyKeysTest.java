@@ -3,7 +3,7 @@ package io.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
@@ -79,7 +79,7 @@ final class UserIdempotencyKeysTest {
     @Test
     void failedLookupIsAnErrorAndNoNewKey() {
         String first = PartitionHead.key(env.topic().partition(0)).partitionKey();
-        Tidemark process =
+        TestProcess process =
                 env.process(new FaultInjector().fail(call -> call.key().startsWith(first)));
 
         assertThat(process.userKeys().forUser("ann", request("order-1", "tea")))

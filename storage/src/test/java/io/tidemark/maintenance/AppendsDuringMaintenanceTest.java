@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.ops.audit.AuditScope;
@@ -39,7 +39,7 @@ final class AppendsDuringMaintenanceTest {
 
     private final SweepEnvironment env = new SweepEnvironment(17);
     private final Topic topic = env.create("orders", PARTITIONS, Map.of("retention.ms", "259200000"));
-    private final Tidemark writer = env.process();
+    private final TestProcess writer = env.process();
     private long appended;
 
     @Test

@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
@@ -46,7 +46,7 @@ final class BusyKeysTest {
 
     /** Returns the calls of the last pass. */
     private int addSegments(int count) {
-        Tidemark process = log.process();
+        TestProcess process = log.process();
         FaultInjector calls = new FaultInjector();
         for (int i = 1; i <= count; i++) {
             List<NewRecord> records = IntStream.range(0, 10)
@@ -72,7 +72,7 @@ final class BusyKeysTest {
 
     private int callsOfReads() {
         FaultInjector calls = new FaultInjector();
-        Tidemark reader = log.process(calls);
+        TestProcess reader = log.process(calls);
         assertThat(((FetchedBatches) TestEnvironment.fetch(
                                 reader, CompactedTopicEnvironment.ORDERS, 0, 1 << 20, IsolationLevel.READ_COMMITTED))
                         .batches())

@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -145,6 +145,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
                 new TopicAndPartitionFinder(topics()),
                 new TailWriter(new PartitionHeadStore(items()), environment()),
                 TransactionWritingProcess.ALLOW_ALL,
+                BatchProduceService.NO_REGISTRY,
                 environment());
         produced(batch, base, append.produce(request(Optional.of("t"), batch)));
         LongStream.range(base, nextOffset).forEach(offsets::add);
@@ -223,11 +224,11 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     }
 
     /** Returns all pages of a read of the committed records. */
-    List<RangePage> readPages(Tidemark reader, RangeQuery.Order order, int pageRecords) {
+    List<RangePage> readPages(TestProcess reader, RangeQuery.Order order, int pageRecords) {
         return readPages(reader, order, pageRecords, Optional.empty());
     }
 
-    List<RangePage> readPages(Tidemark reader, RangeQuery.Order order, int pageRecords, Optional<Bytes> key) {
+    List<RangePage> readPages(TestProcess reader, RangeQuery.Order order, int pageRecords, Optional<Bytes> key) {
         RangeQuery query = new RangeQuery(
                 new RangeSelection(
                         topic.name(), Set.of(), Optional.empty(), Optional.empty(), IsolationLevel.READ_COMMITTED),
@@ -309,7 +310,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     List<StoredRecord> fetchAll(long from, int sizeBytes) {
         List<StoredRecord> records = new ArrayList<>();
         long high = offsets().high();
-        Tidemark reader = process();
+        TestProcess reader = process();
         for (long next = from; next < high; ) {
             FetchedBatches fetched =
                     (FetchedBatches) fetch(reader, ORDERS, next, sizeBytes, IsolationLevel.READ_UNCOMMITTED);
@@ -415,7 +416,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
                             .filter(record -> record.offset() >= first)
                             .toList());
         }
-        Tidemark reader = process();
+        TestProcess reader = process();
         sent.stream()
                 .map(StoredRecord::timestampMs)
                 .distinct()
@@ -441,7 +442,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         return offsetAt(process(), timestampMs);
     }
 
-    Optional<Long> offsetAt(Tidemark process, long timestampMs) {
+    Optional<Long> offsetAt(TestProcess process, long timestampMs) {
         return value(list(process, ORDERS, timestampMs)).offset();
     }
 }

@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.record.StoredRecord;
@@ -137,7 +137,7 @@ final class CompactionCrashTest {
                     compacted.passes(CompactedTopicEnvironment.DAY.plusHours(1));
                     compacted.runDue(StoreInterceptor.NONE);
                 });
-                Tidemark reader = compacted.process(watched);
+                TestProcess reader = compacted.process(watched);
 
                 Optional<Long> answer = compacted.offsetAt(reader, asked);
 

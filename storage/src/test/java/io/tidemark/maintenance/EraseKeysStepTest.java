@@ -8,7 +8,7 @@ import static io.tidemark.maintenance.MaintenanceStepName.SEAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -594,7 +594,7 @@ final class EraseKeysStepTest {
             }
         };
 
-        assertThat(new Tidemark(log.objects(), refusing, log.environment())
+        assertThat(new TestProcess(log.objects(), refusing, log.environment())
                         .erasures()
                         .erase(ORDERS, Bytes.utf8("k"), RequestDeadline.NONE))
                 .asString()

@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
@@ -109,7 +109,8 @@ final class ListOffsetsDuringCompactionTest {
         return committed(compacted.process(), compacted, target);
     }
 
-    private static OffsetLookupResult committed(Tidemark tidemark, CompactedTopicEnvironment compacted, long target) {
+    private static OffsetLookupResult committed(
+            TestProcess tidemark, CompactedTopicEnvironment compacted, long target) {
         ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(
                 new TopicPartition(compacted.topic.name(), 0), target, Optional.empty());
         return SweepEnvironment.value(

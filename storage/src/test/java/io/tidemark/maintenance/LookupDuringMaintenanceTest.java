@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
@@ -110,7 +110,7 @@ final class LookupDuringMaintenanceTest {
      */
     private static final class ReadingProcess {
         private final LogWithPendingMaintenance log;
-        private final Tidemark tidemark;
+        private final TestProcess tidemark;
         private FaultInjector current = new FaultInjector();
 
         ReadingProcess(LogWithPendingMaintenance log) {

@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
@@ -53,7 +53,7 @@ sealed interface LookupOrFetch {
      * Sends this request and checks the response. If the log changes meanwhile, the response may match either the old
      * or the new state.
      */
-    void check(LogWithPendingMaintenance log, Tidemark tidemark, String where);
+    void check(LogWithPendingMaintenance log, TestProcess tidemark, String where);
 
     /**
      * A lookup by timestamp.
@@ -62,7 +62,7 @@ sealed interface LookupOrFetch {
      */
     record Lookup(long timestamp) implements LookupOrFetch {
         @Override
-        public void check(LogWithPendingMaintenance log, Tidemark tidemark, String where) {
+        public void check(LogWithPendingMaintenance log, TestProcess tidemark, String where) {
             long lowBefore = log.offsets().low();
             OffsetLookupResult answer = SweepEnvironment.value(tidemark.listOffsets(new ListOffsetsRequest(
                             IsolationLevel.READ_UNCOMMITTED,
@@ -95,7 +95,7 @@ sealed interface LookupOrFetch {
         private static final int SIZE_BYTES = 2_000;
 
         @Override
-        public void check(LogWithPendingMaintenance log, Tidemark tidemark, String where) {
+        public void check(LogWithPendingMaintenance log, TestProcess tidemark, String where) {
             FetchResult answer = tidemark.fetch(new FetchRequest(
                     new TopicPartition(log.topic.name(), 0),
                     offset,

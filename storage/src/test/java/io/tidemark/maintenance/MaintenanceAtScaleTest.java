@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.produce.PartitionBatch;
@@ -99,7 +99,7 @@ final class MaintenanceAtScaleTest {
                 SCALE,
                 CPU_MS_PER_MB);
         functions.shortestWait = Duration.ofSeconds(2);
-        Tidemark writer = env.process();
+        TestProcess writer = env.process();
         ProduceRequest request = new ProduceRequest(
                 Optional.empty(),
                 topics.stream()

@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
@@ -66,7 +66,7 @@ final class MaintenanceCapacityTest {
         InstantSource time = () -> env.now().plus(waits.elapsed());
         FaultInjector calls = new FaultInjector();
         StoreInterceptor counted = calls.before(waits);
-        Tidemark process = new Tidemark(
+        TestProcess process = new TestProcess(
                 SizeRoutingObjectStore.through(env.objects(counted), env.items(counted), waits),
                 env.items(counted),
                 new RuntimeEnvironment(

@@ -256,6 +256,7 @@ final class MoveIdleProducersOutOfHeadStepTest {
                                 new TopicCache(items, heads.environment().clock())),
                         new TailWriter(new PartitionHeadStore(items), heads.environment()),
                         TransactionWritingProcess.ALLOW_ALL,
+                        BatchProduceService.NO_REGISTRY,
                         heads.environment())
                 .produce(new ProduceRequest(Optional.of("t"), List.of(new PartitionBatch(partition, batch))))
                 .get(0);

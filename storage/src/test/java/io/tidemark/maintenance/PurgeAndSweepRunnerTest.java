@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
@@ -120,7 +120,7 @@ final class PurgeAndSweepRunnerTest {
     @ParameterizedTest
     @CsvSource({"24, 0", "-24, 0", "0, 24", "0, -24", "24, -24"})
     void orphanSweepKeepsRecordsOfNewTopicDespiteClockSkew(int sweepHours, int writerHours) {
-        Tidemark writer = env.process(StoreInterceptor.NONE, withClockAhead(writerHours));
+        TestProcess writer = env.process(StoreInterceptor.NONE, withClockAhead(writerHours));
         FaultInjector sweep = new FaultInjector().beforeFirst(call -> call.kind() == CallType.LIST_OBJECTS, () -> {
             Topic topic = SweepEnvironment.value(writer.topics().create(new NewTopic("new", Optional.of(1), Map.of())));
             SweepEnvironment.value(SweepEnvironment.produce(writer, topic, 0, 5));

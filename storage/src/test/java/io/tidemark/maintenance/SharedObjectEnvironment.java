@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.produce.PartitionBatch;
@@ -32,7 +32,7 @@ final class SharedObjectEnvironment extends SweepEnvironment {
 
     final Topic topic;
 
-    private final Tidemark writer = process();
+    private final TestProcess writer = process();
     private final int valueBytes;
     private final int[] written;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.produce.PartitionBatch;
@@ -72,7 +72,7 @@ final class SharedWorkTest {
                         BatchWriter.plain(List.of(same), Optional.empty())));
             }
         }
-        Tidemark writer = env.process();
+        TestProcess writer = env.process();
         for (int i = 0; i < APPENDS; i++) {
             writer.produce(new ProduceRequest(Optional.empty(), batches)).forEach(TestEnvironment::value);
         }

@@ -1,6 +1,8 @@
 package io.tidemark.oracle;
 
-import io.tidemark.Tidemark;
+import io.tidemark.LogStores;
+import io.tidemark.TestProcess;
+import io.tidemark.TidemarkSettings;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.MemoryBudget;
@@ -32,7 +34,7 @@ import java.util.random.RandomGenerator;
  *
  * @param access connects the test to a Tidemark instance, directly or over the network
  */
-record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, ComparedLog> access) {
+record TestStores(ObjectStore objects, ItemStore items, Function<TestProcess, ComparedLog> access) {
     private static final int MAX_LISTED = 1_000;
     private static final Executor CALLER = Runnable::run;
     private static final AtomicReference<Optional<AwsStores>> OPEN = new AtomicReference<>(Optional.empty());
@@ -55,7 +57,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
         return new TestStores(objects, new TimeStepIndex(items, new MemoryBudget("time_steps", 1 << 20)), access);
     }
 
-    TestStores withAccess(Function<Tidemark, ComparedLog> newAccess) {
+    TestStores withAccess(Function<TestProcess, ComparedLog> newAccess) {
         return new TestStores(objects, items, newAccess);
     }
 
@@ -93,9 +95,12 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
     }
 
     /** Returns a new Tidemark instance on these stores. Its caches are empty, as after the start of a process. */
-    Tidemark tidemark(Clock clock, long seed) {
+    TestProcess tidemark(Clock clock, long seed) {
         RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(seed), duration -> {}, CALLER);
-        return new Tidemark(objects, items, environment);
+        LogStores stores = items instanceof TimeStepIndex index
+                ? LogStores.withTimeIndex(objects, index, environment)
+                : LogStores.of(objects, items, environment);
+        return new TestProcess(stores, TidemarkSettings.DEFAULT);
     }
 
     RandomTimeIndexLoss indexEntries(String topic, RandomGenerator random) {

@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaErrorDetails;
@@ -31,9 +31,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Adapter that converts Tidemark's results to Kafka's types, so that tests can compare them with a broker's. */
 final class TidemarkLog implements ComparedLog {
-    private final Tidemark tidemark;
+    private final TestProcess tidemark;
 
-    TidemarkLog(Tidemark tidemark) {
+    TidemarkLog(TestProcess tidemark) {
         this.tidemark = tidemark;
     }
 

@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.maintenance.MaintenanceSettings;
@@ -52,7 +52,7 @@ final class BackgroundSealTest {
         }
     };
 
-    private final Tidemark process = new Tidemark(
+    private final TestProcess process = new TestProcess(
             env.objects(faults),
             env.items(faults),
             new RuntimeEnvironment(env.clock(), new Random(1), sleeper, tasks::add),

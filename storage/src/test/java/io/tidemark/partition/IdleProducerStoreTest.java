@@ -7,7 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -140,7 +140,7 @@ final class IdleProducerStoreTest {
                         TopicEnvironment.partition(0),
                         transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "a", 1))));
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
-            Tidemark other = env.process();
+            TestProcess other = env.process();
             value(other.produce(request).get(0));
             value(other.endTransaction(new EndTransactionRequest("t", producer.producerId(), producer.epoch(), true)));
             offloadAll(StoreInterceptor.NONE);

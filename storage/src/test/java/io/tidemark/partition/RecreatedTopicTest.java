@@ -7,7 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
@@ -35,7 +35,7 @@ final class RecreatedTopicTest {
     private static final int FETCH_BYTES = 1_000;
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void staleTopicCacheCausesOnlyOneFailedRequest() {
@@ -88,7 +88,7 @@ final class RecreatedTopicTest {
         assertThat(error(produce(process, 0, plain("a", 10)))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
     }
 
-    private void assertFailsOnce(Function<Tidemark, ResultOrError<?>> operation) {
+    private void assertFailsOnce(Function<TestProcess, ResultOrError<?>> operation) {
         recreateTopic(1);
 
         assertThat(error(operation.apply(process))).isEqualTo(KafkaError.UNKNOWN_TOPIC_ID);
@@ -101,12 +101,12 @@ final class RecreatedTopicTest {
      */
     private void recreateTopic(int partitions) {
         value(list(process, 0, LATEST));
-        Tidemark other = env.process();
+        TestProcess other = env.process();
         value(other.topics().delete(TopicEnvironment.TOPIC));
         env.create(TopicEnvironment.TOPIC, partitions);
     }
 
-    private static ResultOrError<RecordAppendResult> records(Tidemark process, int partition) {
+    private static ResultOrError<RecordAppendResult> records(TestProcess process, int partition) {
         NewRecord line = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("v")), List.of());
         return process.produceRecords(new ProduceRecordsRequest(
                         TopicEnvironment.TOPIC,

@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
@@ -32,7 +32,7 @@ final class AppendRecordsTest {
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(PARTITIONS);
     private final FaultInjector gate = new FaultInjector();
-    private final Tidemark process = env.process(gate);
+    private final TestProcess process = env.process(gate);
 
     @Test
     void recordsOfOnePartitionBecomeOneBatchInRequestOrder() {
@@ -128,7 +128,7 @@ final class AppendRecordsTest {
 
     @Test
     void eachRecordGetsAnErrorIfTheTopicCannotBeRead() {
-        Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == CallType.GET));
+        TestProcess cut = env.process(new FaultInjector().fail(call -> call.kind() == CallType.GET));
 
         List<ResultOrError<RecordAppendResult>> answers = cut.produceRecords(new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC, List.of(to(0, "a", 1), keyed("b")), Optional.empty(), Optional.empty()));

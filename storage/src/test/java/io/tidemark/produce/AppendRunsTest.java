@@ -9,7 +9,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.BatchReference;
@@ -38,7 +38,7 @@ final class AppendRunsTest {
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector faults = new FaultInjector();
-    private final Tidemark process = env.process(faults);
+    private final TestProcess process = env.process(faults);
 
     @Test
     void neighbouringBatchesOfSeveralProducersShareOneReference() {
@@ -169,7 +169,7 @@ final class AppendRunsTest {
     void headOfTenProducersCostsAboutOneWriteUnitForEachFlush() {
         TopicEnvironment wide = TopicEnvironment.inMemory(2);
         AtomicInteger units = new AtomicInteger();
-        Tidemark writer = wide.process(new FaultInjector().afterEach(call -> {
+        TestProcess writer = wide.process(new FaultInjector().afterEach(call -> {
             ItemKey key = PartitionHead.key(wide.topic().partition(1));
             if (call.isHeadUpdate() && call.isFor(key) && wide.head(1).tail().size() > 0) {
                 units.addAndGet((int) (ItemSize.bytes(key, wide.head(1).encode()) - 1) / WRITE_UNIT_BYTES + 1);
@@ -210,7 +210,7 @@ final class AppendRunsTest {
     }
 
     /** Appends the batches with one flush. */
-    private static List<ResultOrError<BatchAppendResult>> append(Tidemark writer, Bytes... batches) {
+    private static List<ResultOrError<BatchAppendResult>> append(TestProcess writer, Bytes... batches) {
         List<ProduceRequest> requests = Arrays.stream(batches)
                 .map(batch -> request(Optional.empty(), 0, batch))
                 .toList();

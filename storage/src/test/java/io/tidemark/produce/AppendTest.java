@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
@@ -39,7 +39,7 @@ final class AppendTest {
     @Test
     void batchesOfAllPartitionsAreStoredInOneObject() {
         FaultInjector gate = new FaultInjector();
-        Tidemark process = env.process(gate);
+        TestProcess process = env.process(gate);
 
         List<ResultOrError<BatchAppendResult>> answers = process.produce(
                 request(batch(2, plain("c", 30, 31, 32)), batch(0, plain("a", 10)), batch(1, plain("b", 20, 21))));
@@ -93,7 +93,7 @@ final class AppendTest {
     @Test
     void failedHeadUpdateAffectsOnlyItsOwnPartition() {
         String key = PartitionHead.key(env.topic().partition(1)).partitionKey();
-        Tidemark process = env.process(new FaultInjector()
+        TestProcess process = env.process(new FaultInjector()
                 .fail(call -> call.isHeadUpdate() && call.key().startsWith(key)));
 
         List<ResultOrError<BatchAppendResult>> answers =
@@ -141,7 +141,7 @@ final class AppendTest {
 
     @Test
     void unknownTopicErrorIsNotCached() {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         TopicName late = new TopicName("late");
         PartitionBatch batch = new PartitionBatch(new TopicPartition(late, 0), plain("a", 10));
         assertRefused(process.produce(request(batch)).get(0), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
@@ -166,7 +166,7 @@ final class AppendTest {
 
     @Test
     void appendToARecreatedTopicSucceedsAfterOneRetriableError() {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         value(produce(process, 0, plain("old", 10)));
         value(env.process().topics().delete(TopicEnvironment.TOPIC));
         env.create(TopicEnvironment.TOPIC, 3);
@@ -180,7 +180,7 @@ final class AppendTest {
     void batchIsUploadedAgainIfTheSweepMayHaveDeletedItsObject() {
         FaultInjector risen = new FaultInjector()
                 .beforeFirst(StoreCall::isHeadUpdate, () -> raiseObjectCutoff(TopicEnvironment.START_MS + 1));
-        Tidemark process = env.process(risen);
+        TestProcess process = env.process(risen);
 
         value(produce(process, 0, plain("a", 10)));
 
@@ -195,7 +195,7 @@ final class AppendTest {
     @Test
     void appendToAFullTailFailsUntilTheTailCanBeSealed() {
         FaultInjector gate = new FaultInjector().fail(call -> call.kind() == CallType.PUT);
-        Tidemark process = env.process(gate);
+        TestProcess process = env.process(gate);
         for (int i = 0; i < AppendDecision.MAX_TAIL_LENGTH; i++) {
             value(produce(process, 0, plain("a" + i, i)));
         }
@@ -222,7 +222,7 @@ final class AppendTest {
 
     @Test
     void tailIsSealedWhenItReachesSixteenBatches() {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         for (int i = 0; i < 15; i++) {
             value(produce(process, 0, plain("a" + i, i)));
         }
@@ -237,7 +237,7 @@ final class AppendTest {
     @Test
     void failedPageWriteIsRetriedByALaterAppend() {
         FaultInjector gate = new FaultInjector().fail(call -> call.kind() == CallType.PUT);
-        Tidemark process = env.process(gate);
+        TestProcess process = env.process(gate);
         for (int i = 0; i < 31; i++) {
             value(produce(process, 0, plain("a" + i, i)));
         }

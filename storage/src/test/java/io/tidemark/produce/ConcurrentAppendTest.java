@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.CallType;
@@ -19,7 +19,7 @@ final class ConcurrentAppendTest {
     private static final int TIMES = 20;
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final Tidemark others = env.process(new FaultInjector().fail(call -> call.kind() == CallType.PUT));
+    private final TestProcess others = env.process(new FaultInjector().fail(call -> call.kind() == CallType.PUT));
 
     @Test
     @Exhaustive

@@ -4,7 +4,7 @@ import static io.tidemark.produce.TestWrite.sameKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
@@ -33,8 +33,8 @@ final class ConditionalTurnTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector faults = new FaultInjector();
     private final AtomicInteger waits = new AtomicInteger();
-    private final Tidemark other = env.process();
-    private final Tidemark own = env.process(
+    private final TestProcess other = env.process();
+    private final TestProcess own = env.process(
             faults, new RuntimeEnvironment(env.clock(), new Random(1), new CountingSleeper(), Runnable::run));
 
     private final class CountingSleeper implements RuntimeEnvironment.Sleeper {
@@ -127,7 +127,7 @@ final class ConditionalTurnTest {
     @ValueSource(booleans = {false, true})
     @Exhaustive
     void writersOfDifferentKeysAllGetThroughBesideSixteenThatNeverPause(boolean isLocal) {
-        Tidemark server = env.process(isLocal ? new FaultInjector().local() : new FaultInjector());
+        TestProcess server = env.process(isLocal ? new FaultInjector().local() : new FaultInjector());
         AtomicBoolean ends = new AtomicBoolean();
         List<CompletableFuture<Boolean>> busy = IntStream.range(0, 16)
                 .mapToObj(i -> start(() -> {
@@ -149,7 +149,7 @@ final class ConditionalTurnTest {
         busy.forEach(CompletableFuture::join);
     }
 
-    private static long writeOwnKey(Tidemark server, TestWrite write) {
+    private static long writeOwnKey(TestProcess server, TestWrite write) {
         long end = 0;
         for (int i = 0; i < 25; i++) {
             String outcome = write.appendIf(server, sameKey(end));

@@ -9,7 +9,7 @@ import static io.tidemark.simulation.TransactionWritingProcess.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
@@ -54,8 +54,8 @@ final class ConditionalWriteTest {
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector faults = new FaultInjector();
-    private final Tidemark own = env.process(faults);
-    private final Tidemark other = env.process();
+    private final TestProcess own = env.process(faults);
+    private final TestProcess other = env.process();
     private final TransactionWritingProcess transactions = new TransactionWritingProcess(env);
 
     @Test
@@ -255,7 +255,7 @@ final class ConditionalWriteTest {
             }
         });
         List<Duration> pauses = new ArrayList<>();
-        Tidemark process = env.process(
+        TestProcess process = env.process(
                 faults, new RuntimeEnvironment(env.clock(), env.environment().random(), pauses::add, Runnable::run));
 
         assertThat(ANN.appendIf(process, sameKey(0))).isEqualTo("REQUEST_TIMED_OUT");
@@ -298,7 +298,7 @@ final class ConditionalWriteTest {
     private static StoreUsage usageOf(TestWrite write, String cache, boolean isConditional) {
         TopicEnvironment fresh = TopicEnvironment.inMemory(1);
         StoreUsageCounter usage = new StoreUsageCounter();
-        Tidemark process = new Tidemark(
+        TestProcess process = new TestProcess(
                 new MeteredObjectStore(NewStores.create().objects(), usage),
                 new MeteredItemStore(fresh.items(), usage),
                 fresh.environment());

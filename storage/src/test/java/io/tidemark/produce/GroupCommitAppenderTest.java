@@ -8,7 +8,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -52,7 +52,7 @@ final class GroupCommitAppenderTest {
     private final VirtualTime time = new VirtualTime();
     private final FaultInjector faults =
             new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> time.sleep(SLOW_CALL));
-    private final Tidemark process =
+    private final TestProcess process =
             env.process(faults, new RuntimeEnvironment(env.clock(), new Random(3), time, Runnable::run));
 
     @ParameterizedTest
@@ -78,7 +78,8 @@ final class GroupCommitAppenderTest {
                 .local()
                 .beforeFirst(call -> call.kind() == CallType.PUT_OBJECT, () -> time.sleep(SLOW_CALL))
                 .lose(StoreCall::isHeadUpdate, 2, loss);
-        Tidemark server = env.process(local, new RuntimeEnvironment(env.clock(), new Random(3), time, Runnable::run));
+        TestProcess server =
+                env.process(local, new RuntimeEnvironment(env.clock(), new Random(3), time, Runnable::run));
 
         List<Long> offsets = append(
                 server,
@@ -261,7 +262,7 @@ final class GroupCommitAppenderTest {
         return append(process, batches);
     }
 
-    private List<Long> append(Tidemark server, Bytes... batches) throws InterruptedException {
+    private List<Long> append(TestProcess server, Bytes... batches) throws InterruptedException {
         Map<Integer, Long> offsets = new TreeMap<>();
         List<Runnable> requests = new ArrayList<>();
         for (int i = 0; i < batches.length; i++) {

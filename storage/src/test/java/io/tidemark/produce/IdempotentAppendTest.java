@@ -9,7 +9,7 @@ import static io.tidemark.simulation.TransactionWritingProcess.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -52,7 +52,7 @@ final class IdempotentAppendTest {
         value(produce(env.process(), 0, second));
         FaultInjector gate = new FaultInjector();
 
-        Tidemark restarted = env.process(gate);
+        TestProcess restarted = env.process(gate);
         assertThat(value(produce(restarted, 0, first))).isEqualTo(new BatchAppendResult(2, 4, Optional.empty(), 0));
         assertThat(value(produce(restarted, 0, second))).isEqualTo(new BatchAppendResult(5, 5, Optional.empty(), 0));
 
@@ -63,7 +63,7 @@ final class IdempotentAppendTest {
 
     @Test
     void duplicatesOfTheLastFiveBatchesAreRecognised() {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         List<Bytes> batches = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             batches.add(idempotent(idAndSequence(7, 0, 2 * i), "b" + i, i, i));
@@ -80,8 +80,8 @@ final class IdempotentAppendTest {
 
     @Test
     void processWithAStaleCacheAcceptsTheNextSequence() {
-        Tidemark one = env.process();
-        Tidemark other = env.process();
+        TestProcess one = env.process();
+        TestProcess other = env.process();
         value(produce(one, 0, idempotent(idAndSequence(7, 0, 0), "a", 10)));
         value(produce(other, 0, idempotent(idAndSequence(7, 0, 1), "b", 11)));
 
@@ -102,7 +102,7 @@ final class IdempotentAppendTest {
 
     @Test
     void batchThatAnotherProcessHasAppendedIsNotAppendedAgain() {
-        Tidemark one = env.process();
+        TestProcess one = env.process();
         value(produce(one, 0, idempotent(idAndSequence(7, 0, 0), "a", 10)));
         Bytes next = idempotent(idAndSequence(7, 0, 1), "b", 11);
         value(produce(env.process(), 0, next));
@@ -124,7 +124,7 @@ final class IdempotentAppendTest {
                     ConditionWaiter.open(bothHeads);
                 }
             });
-            Tidemark cold = env.process(waiting, environment);
+            TestProcess cold = env.process(waiting, environment);
 
             List<ResultOrError<BatchAppendResult>> answers = cold.produce(new ProduceRequest(
                     Optional.empty(),
@@ -149,7 +149,7 @@ final class IdempotentAppendTest {
         AtomicInteger updates = new AtomicInteger();
         StoreInterceptor outage =
                 new FaultInjector().fail(call -> call.isHeadUpdate() && updates.incrementAndGet() > 1);
-        Tidemark process = env.process(outage.before(lost));
+        TestProcess process = env.process(outage.before(lost));
 
         ResultOrError<BatchAppendResult> answer = produce(process, 0, idempotent(idAndSequence(7, 0, 1), "next", 2));
 
@@ -162,7 +162,7 @@ final class IdempotentAppendTest {
 
     @Test
     void newProducerEpochFencesTheOldEpochInEachProcess() {
-        Tidemark old = env.process();
+        TestProcess old = env.process();
         value(produce(old, 0, idempotent(idAndSequence(7, 0, 0), "a", 10)));
         value(produce(env.process(), 0, idempotent(idAndSequence(7, 1, 0), "b", 11)));
 
@@ -173,7 +173,7 @@ final class IdempotentAppendTest {
     @Test
     @Exhaustive
     void twoThousandProducersCanAppendToOnePartition() {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         for (int id = 0; id < 2_000; id++) {
             value(produce(process, 0, idempotent(idAndSequence(id, 0, 0), "a", id)));
         }
@@ -215,7 +215,7 @@ final class IdempotentAppendTest {
             env.items().update(head, update.build());
         }
         FaultInjector faults = new FaultInjector();
-        Tidemark process = env.process(faults);
+        TestProcess process = env.process(faults);
         Bytes first = idempotent(idAndSequence(5_000, 0, 0), "x", 1);
 
         assertRefused(produce(process, 0, first), KafkaError.THROTTLING_QUOTA_EXCEEDED);

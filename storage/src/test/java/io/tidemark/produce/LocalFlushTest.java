@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
@@ -25,7 +25,7 @@ final class LocalFlushTest {
     private final VirtualTime time = new VirtualTime();
     private final FaultInjector disk =
             new FaultInjector().local().beforeFirst(StoreCall::isHeadUpdate, () -> time.sleep(Duration.ofSeconds(1)));
-    private final Tidemark process =
+    private final TestProcess process =
             env.process(disk, new RuntimeEnvironment(env.clock(), new Random(3), time, Runnable::run));
     private final List<String> answers = new ArrayList<>();
 

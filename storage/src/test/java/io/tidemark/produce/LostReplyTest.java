@@ -8,7 +8,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.record.StoredRecord;
@@ -167,12 +167,12 @@ final class LostReplyTest {
     private static final class Trial {
         private final TopicEnvironment env = TopicEnvironment.inMemory(1);
         private final Switch gate = new Switch();
-        private final Tidemark process;
+        private final TestProcess process;
         private final int before;
 
         Trial(int before, boolean warm) {
             this.before = before;
-            Tidemark other = env.process();
+            TestProcess other = env.process();
             value(produce(other, 0, idempotent(idAndSequence(7, 0, 0), "first", 500)));
             for (int i = 1; i < before - 1; i++) {
                 value(produce(other, 0, plain("before" + i, 500 + i)));

@@ -6,7 +6,7 @@ import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -56,7 +56,7 @@ final class PipelinedProducerTest {
 
     @Test
     void batchesOfAnIdempotentProducerKeepTheirOrder() {
-        Tidemark process = process(new ReorderedPuts());
+        TestProcess process = process(new ReorderedPuts());
         List<CompletableFuture<List<ResultOrError<BatchAppendResult>>>> answers = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {
             answers.add(produce(process, request(idempotent(idAndSequence(7, 0, i), "b" + i, i)), "any"));
@@ -69,7 +69,7 @@ final class PipelinedProducerTest {
 
     @Test
     void nonIdempotentBatchesOfOneConnectionKeepTheirOrder() {
-        Tidemark process = process(new ReorderedPuts());
+        TestProcess process = process(new ReorderedPuts());
         List<CompletableFuture<List<ResultOrError<BatchAppendResult>>>> answers = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {
             answers.add(produce(process, request(plain("b" + i, i)), "connection 1"));
@@ -87,7 +87,7 @@ final class PipelinedProducerTest {
             ConditionWaiter.open(bothSent);
             throw new StoreUnavailableException(Effect.NONE, "the first object cannot be written");
         });
-        Tidemark process = process(faults);
+        TestProcess process = process(faults);
         var first = produce(process, request(idempotent(idAndSequence(7, 0, 0), LARGE, 1)), "any");
         ConditionWaiter.holds("the first object is being written", faults::triggered);
         var second = produce(process, request(idempotent(idAndSequence(7, 0, 1), LARGE, 2)), "any");
@@ -101,7 +101,7 @@ final class PipelinedProducerTest {
     /** The partition would take any sequence number from a new producer. librdkafka then reports both as written. */
     @Test
     void batchThatArrivesAfterTheFailureOfItsPredecessorFailsToo() {
-        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 1, Loss.NO_EFFECT));
+        TestProcess process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 1, Loss.NO_EFFECT));
 
         for (int sequence = 0; sequence < 3; sequence++) {
             assertThat(error(send(process, sequence))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
@@ -112,7 +112,7 @@ final class PipelinedProducerTest {
 
     @Test
     void batchBehindOneWhoseTopicCouldNotBeReadFailsToo() {
-        Tidemark process = process(new FaultInjector().lose(1, Loss.NO_EFFECT));
+        TestProcess process = process(new FaultInjector().lose(1, Loss.NO_EFFECT));
 
         assertThat(error(send(process, 0))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
         assertThat(error(send(process, 1))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
@@ -123,7 +123,7 @@ final class PipelinedProducerTest {
     /** After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka aborts its transaction. */
     @Test
     void gapThatAStoreErrorHasLeftIsNotOutOfOrder() {
-        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 2, Loss.NO_EFFECT));
+        TestProcess process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 2, Loss.NO_EFFECT));
         assertThat(produceTogether(process, 0)).containsExactly(0L);
 
         assertThat(error(send(process, 1))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
@@ -132,7 +132,7 @@ final class PipelinedProducerTest {
 
     @Test
     void gapThatTheProducerSendsAgainIsOutOfOrder() {
-        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 2, Loss.NO_EFFECT));
+        TestProcess process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 2, Loss.NO_EFFECT));
         assertThat(produceTogether(process, 0)).containsExactly(0L);
         send(process, 1).join();
         send(process, 2).join();
@@ -142,7 +142,7 @@ final class PipelinedProducerTest {
 
     @Test
     void batchBehindASuccessfulRetryIsAppended() {
-        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 1, Loss.NO_EFFECT));
+        TestProcess process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 1, Loss.NO_EFFECT));
         assertThat(error(send(process, 0))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
 
         assertThat(produceTogether(process, 0)).containsExactly(0L);
@@ -153,7 +153,7 @@ final class PipelinedProducerTest {
         return call.kind() == CallType.PUT_OBJECT;
     }
 
-    private CompletableFuture<List<ResultOrError<BatchAppendResult>>> send(Tidemark process, int sequence) {
+    private CompletableFuture<List<ResultOrError<BatchAppendResult>>> send(TestProcess process, int sequence) {
         return produce(process, request(idempotent(idAndSequence(7, 0, sequence), LARGE, sequence)), "any");
     }
 
@@ -173,7 +173,7 @@ final class PipelinedProducerTest {
                 throw new StoreUnavailableException(Effect.NONE, "the second object cannot be written");
             }
         });
-        Tidemark process = process(faults);
+        TestProcess process = process(faults);
         var first = produce(process, request(idempotent(idAndSequence(7, 0, 0), LARGE, 1)), "any");
         ConditionWaiter.holds("the first object is being written", () -> puts.get() == 1);
         var second = produce(process, request(idempotent(idAndSequence(7, 0, 1), LARGE, 2)), "any");
@@ -208,7 +208,7 @@ final class PipelinedProducerTest {
     }
 
     /** Submits one produce request per sequence number, all at once. Returns their base offsets. */
-    private static List<Long> produceTogether(Tidemark process, int... sequences) {
+    private static List<Long> produceTogether(TestProcess process, int... sequences) {
         List<ProduceRequest> requests = Arrays.stream(sequences)
                 .mapToObj(sequence -> request(idempotent(idAndSequence(7, 0, sequence), "b", sequence)))
                 .toList();
@@ -224,12 +224,12 @@ final class PipelinedProducerTest {
     }
 
     private CompletableFuture<List<ResultOrError<BatchAppendResult>>> produce(
-            Tidemark process, ProduceRequest request, Object source) {
+            TestProcess process, ProduceRequest request, Object source) {
         return CompletableFuture.supplyAsync(process.beginProduce(List.of(request), source), pool)
                 .thenApply(answers -> answers.get(0));
     }
 
-    private Tidemark process(StoreInterceptor interceptor) {
+    private TestProcess process(StoreInterceptor interceptor) {
         return env.process(interceptor, new RuntimeEnvironment(env.clock(), new Random(1), pause -> {}, pool));
     }
 

@@ -7,7 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
@@ -44,7 +44,7 @@ final class ProduceDeadlineTest {
     @Test
     void requestAfterItsDeadlineStoresNothing() {
         FaultInjector gate = new FaultInjector();
-        Tidemark process = env.process(gate);
+        TestProcess process = env.process(gate);
         env.clock().advance(TIME.plusMillis(1));
 
         assertLate(produceWithin(process, plain("a", 10)));
@@ -78,7 +78,7 @@ final class ProduceDeadlineTest {
 
     @Test
     void appendSucceedsIfItsCommitBeganBeforeTheDeadline() {
-        Tidemark process = env.process(passingTheDeadlineAt(StoreCall::isHeadUpdate));
+        TestProcess process = env.process(passingTheDeadlineAt(StoreCall::isHeadUpdate));
         assertThat(value(produceWithin(process, plain("a", 10))).baseOffset()).isZero();
     }
 
@@ -87,7 +87,7 @@ final class ProduceDeadlineTest {
         for (int i = 0; i < SEALED_LENGTH - 1; i++) {
             value(produce(env.process(), 0, plain("a" + i, i)));
         }
-        Tidemark process = env.process(passingTheDeadlineAt(StoreCall::isHeadUpdate));
+        TestProcess process = env.process(passingTheDeadlineAt(StoreCall::isHeadUpdate));
 
         value(produceWithin(process, plain("last", 1)));
 
@@ -130,7 +130,7 @@ final class ProduceDeadlineTest {
 
     @Test
     void longestTailMetricIsResetWhenItIsRead() {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         assertThat(process.takeLongestTail()).isZero();
         for (int i = 0; i < 3; i++) {
             value(produce(process, 0, plain("a" + i, i)));
@@ -143,7 +143,7 @@ final class ProduceDeadlineTest {
         return new FaultInjector().beforeFirst(meant, () -> env.clock().advance(TIME.plusMillis(1)));
     }
 
-    private ResultOrError<BatchAppendResult> produceWithin(Tidemark process, Bytes batch) {
+    private ResultOrError<BatchAppendResult> produceWithin(TestProcess process, Bytes batch) {
         return process.produce(new ProduceRequest(
                         Optional.empty(), List.of(new PartitionBatch(TopicEnvironment.partition(0), batch)), deadline))
                 .get(0);

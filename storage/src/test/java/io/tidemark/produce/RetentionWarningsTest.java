@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class RetentionWarningsTest {
     private final ManualClock clock = ManualClock.atSystemTime();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final Tidemark tidemark = new Tidemark(
+    private final TestProcess tidemark = new TestProcess(
             store.objects(),
             store.items(),
             new RuntimeEnvironment(clock, new Random(1), clock::advance, Runnable::run));

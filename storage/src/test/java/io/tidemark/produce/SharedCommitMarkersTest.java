@@ -8,7 +8,7 @@ import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.CapturedLogMessages;
@@ -191,7 +191,7 @@ final class SharedCommitMarkersTest {
 
     /** Begins transactions with one record in each partition, through another process. */
     private List<Open> begin(int transactions) {
-        Tidemark other = server.env.process();
+        TestProcess other = server.env.process();
         List<Open> open =
                 IntStream.range(0, transactions).mapToObj(i -> init("t" + i)).toList();
         for (Open transaction : open) {

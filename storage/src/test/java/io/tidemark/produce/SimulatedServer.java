@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
@@ -33,7 +33,7 @@ final class SimulatedServer {
     final TopicEnvironment env;
     final VirtualTime time;
     final FaultInjector calls;
-    final Tidemark tidemark;
+    final TestProcess tidemark;
     final IntervalWriter writer;
 
     /** The connection and the cause of each request that did not wait. */
@@ -53,7 +53,7 @@ final class SimulatedServer {
                 time.sleep(UPLOAD);
             }
         });
-        this.tidemark = new Tidemark(
+        this.tidemark = new TestProcess(
                 env.objects(calls),
                 env.items(calls),
                 new RuntimeEnvironment(env.clock(), new Random(3), time, Runnable::run),

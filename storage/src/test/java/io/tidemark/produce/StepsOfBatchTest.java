@@ -67,6 +67,7 @@ final class StepsOfBatchTest {
                 new TopicAndPartitionFinder(new TopicCache(log.items(), log.clock())),
                 new TailWriter(heads, log.environment(), false, name -> Optional.empty(), Optional.empty(), steps),
                 TransactionWritingProcess.ALLOW_ALL,
+                BatchProduceService.NO_REGISTRY,
                 log.environment());
         return value(service.prepare(topic, batch)).steps();
     }

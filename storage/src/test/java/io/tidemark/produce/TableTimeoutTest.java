@@ -4,7 +4,7 @@ import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.record.StoredRecord;
@@ -34,7 +34,7 @@ final class TableTimeoutTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final Random random = new Random(5);
     private final VirtualTime time = new VirtualTime();
-    private final Tidemark process = env.process(
+    private final TestProcess process = env.process(
             new FaultInjector().loseIf(this::timeOutDuringOutage),
             new RuntimeEnvironment(env.clock(), new Random(17), time, Runnable::run));
 

@@ -4,7 +4,7 @@ import static io.tidemark.simulation.TopicEnvironment.START_MS;
 import static io.tidemark.simulation.TopicEnvironment.TOPIC;
 import static io.tidemark.simulation.TopicEnvironment.value;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.ProduceRecordsRequest.RecordWithPartition;
@@ -41,16 +41,16 @@ record TestWrite(String key, int valueBytes, Optional<Integer> partition, Option
     }
 
     /** Writes without a condition, and returns the offset. */
-    long append(Tidemark process) {
+    long append(TestProcess process) {
         return value(process.produceRecords(request()).get(0)).offset();
     }
 
-    String appendIf(Tidemark process, WriteCondition condition) {
+    String appendIf(TestProcess process, WriteCondition condition) {
         return appendIf(process, condition, bytes -> {});
     }
 
     /** Returns the outcome as text, such as "stored 3", "repeated 3" or "CHANGED 2". */
-    String appendIf(Tidemark process, WriteCondition condition, LongConsumer searched) {
+    String appendIf(TestProcess process, WriteCondition condition, LongConsumer searched) {
         ConditionalWriteOutcome outcome = process.conditionalWrites().produce(request(), condition, searched);
         if (outcome instanceof ConditionalWriteOutcome.Unmet unmet) {
             return unmet.reason() + " " + unmet.offset();

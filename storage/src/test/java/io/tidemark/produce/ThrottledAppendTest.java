@@ -5,7 +5,7 @@ import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -30,7 +30,7 @@ final class ThrottledAppendTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final List<Duration> pauses = new ArrayList<>();
     private final FaultInjector faults = new FaultInjector().withCause(Kind.THROTTLED);
-    private final Tidemark process = env.process(
+    private final TestProcess process = env.process(
             faults,
             new RuntimeEnvironment(
                     env.clock(),

@@ -12,7 +12,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
@@ -44,7 +44,7 @@ final class BatchCacheTest {
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final TopicEnvironment env = new TopicEnvironment(
             store.items(), new MeteredObjectStore(store.objects(), meter), 1, new Random(5), Runnable::run);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @ParameterizedTest
     @EnumSource(names = {"UNCOMPRESSED", "GZIP"})

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.record.BatchWriter;
@@ -225,7 +225,7 @@ final class QueueCostTest {
     }
 
     private static void append(TopicEnvironment env, int batches, int records) {
-        Tidemark producer = env.process();
+        TestProcess producer = env.process();
         NewRecord record = new NewRecord(
                 env.clock().millis(), Optional.empty(), Optional.of(Bytes.wrap(new byte[RECORD_BYTES])), List.of());
         Bytes bytes = BatchWriter.plain(Collections.nCopies(records, record), Optional.empty());
@@ -241,7 +241,7 @@ final class QueueCostTest {
 
     /** The stores have no interceptor, which would make each read a consistent one. */
     private static QueueService worker(TopicEnvironment env) {
-        QueueService queues = new Tidemark(env.objects(), env.items(), env.environment()).queues();
+        QueueService queues = new TestProcess(env.objects(), env.items(), env.environment()).queues();
         value(queues.admin().create(QUEUE, Optional.of(QueueEntry.EARLIEST), List.of()));
         return queues;
     }

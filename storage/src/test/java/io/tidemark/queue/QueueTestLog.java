@@ -3,7 +3,7 @@ package io.tidemark.queue;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
@@ -45,7 +45,7 @@ final class QueueTestLog {
 
     final TopicEnvironment env;
     final FaultInjector faults = new FaultInjector();
-    final Tidemark process;
+    final TestProcess process;
     final QueueService queues;
     final QueueAdmin admin;
 
@@ -88,7 +88,7 @@ final class QueueTestLog {
 
     /** Appends one batch to partition 0 in a transaction. Returns what commits or aborts it. */
     Consumer<Boolean> begin(int records) {
-        Tidemark log = env.process();
+        TestProcess log = env.process();
         Optional<String> id = Optional.of("producer");
         ProducerEpoch producer = value(log.initProducer(InitProducerIdParameters.begin(id, Duration.ofMinutes(10))));
         Bytes batch = RawBatchBuilder.transactional(

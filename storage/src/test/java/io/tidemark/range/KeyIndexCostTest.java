@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
@@ -168,8 +168,8 @@ final class KeyIndexCostTest {
             KeyedLog log = new KeyedLog(1);
             log.change(TopicConfigChange.set(TopicConfig.KEY_INDEX, "" + isOn));
             StoreUsageCounter meter = new StoreUsageCounter();
-            Tidemark writer =
-                    new Tidemark(log.remote().objects, new MeteredItemStore(log.items(), meter), log.environment());
+            TestProcess writer =
+                    new TestProcess(log.remote().objects, new MeteredItemStore(log.items(), meter), log.environment());
             for (int i = 0; i < 160; i++) {
                 TestEnvironment.value(TestEnvironment.produce(
                         writer,

@@ -3,7 +3,7 @@ package io.tidemark.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.log.IsolationLevel;
@@ -83,7 +83,7 @@ final class KeyIndexSimulationTest {
                 List.of(IsolationLevel.values()).get(random.nextInt(2)));
         RangeQuery.Order order = List.of(RangeQuery.Order.values()).get(random.nextInt(3));
         RecordFilter key = KeyedLog.key("key-" + random.nextInt(200));
-        Tidemark reader = random.nextBoolean() ? log.process() : log.process(new FaultInjector().local());
+        TestProcess reader = random.nextBoolean() ? log.process() : log.process(new FaultInjector().local());
         List<List<?>> answers = new ArrayList<>();
         for (RecordFilter filter : List.of(key, KeyedLog.scanning(key))) {
             RangeQuery query = new RangeQuery(selection, Optional.empty(), order, false, false, Optional.of(filter));

@@ -2,7 +2,7 @@ package io.tidemark.range;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.KeyFile;
@@ -40,7 +40,7 @@ final class KeyedLog extends TestEnvironment {
     final Topic topic;
     final PartitionId first;
     private final ObjectStore bucket;
-    private final Tidemark writer = process();
+    private final TestProcess writer = process();
 
     /** The offsets that a read has found, and what it has cost with empty caches. */
     record Read(List<Long> offsets, RemoteProcess.Cost cost) {}
@@ -143,7 +143,7 @@ final class KeyedLog extends TestEnvironment {
         return read(query(key(key), RangeQuery.Order.NEWEST, TimeRange.ALL), limit);
     }
 
-    static List<RangeRecord> records(Tidemark reader, RangeQuery query, int limit, int pageRecords) {
+    static List<RangeRecord> records(TestProcess reader, RangeQuery query, int limit, int pageRecords) {
         List<RangeRecord> records = new ArrayList<>();
         Optional<String> token = Optional.empty();
         do {

@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.concurrent.WorkMemory;
@@ -158,7 +158,7 @@ final class OverlappingSearchTest {
     @Test
     void pageBackwardsHasTheMatchOfAnotherPartitionThatItHasPassed() {
         TimedLog log = new TimedLog(2);
-        Tidemark writer = log.process();
+        TestProcess writer = log.process();
         for (long first = 0; first < 60_000; first += 250) {
             value(TestEnvironment.produce(writer, log.partition(0), batch(first, 250, 1_000)));
         }
@@ -220,7 +220,7 @@ final class OverlappingSearchTest {
                 return action.get();
             }
         };
-        Tidemark reader = new Tidemark(
+        TestProcess reader = new TestProcess(
                 new InterceptedObjectStore(log.bucket(), counting),
                 log.items(),
                 new RuntimeEnvironment(log.clock(), new Random(1), pause -> {}, queued::add));
@@ -291,7 +291,7 @@ final class OverlappingSearchTest {
     }
 
     /** Reads until it has {@code limit} records, or to the end. */
-    private void read(Tidemark reader, RangeQuery query, Optional<String> first, int limit) {
+    private void read(TestProcess reader, RangeQuery query, Optional<String> first, int limit) {
         Optional<String> token = first;
         do {
             RangePage page = value(reader.readRange(query, token, CountedRead.limits(limit - records.size())));
@@ -300,7 +300,7 @@ final class OverlappingSearchTest {
         } while (token.isPresent() && records.size() < limit);
     }
 
-    private static long count(Tidemark reader, RangeQuery query) {
+    private static long count(TestProcess reader, RangeQuery query) {
         Histogram page = value(reader.histogram(query, 1, Optional.empty(), RequestDeadline.NONE));
         while (page.nextToken().isPresent()) {
             page = value(reader.histogram(query, 1, page.nextToken(), RequestDeadline.NONE));

@@ -2,7 +2,7 @@ package io.tidemark.range;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
@@ -43,7 +43,7 @@ public final class RandomLog extends TestEnvironment {
             Map.of("cleanup.policy", "compact,delete", "segment.ms", "60000", "min.cleanable.dirty.ratio", "0.01");
 
     public final Topic topic;
-    final Tidemark tidemark;
+    final TestProcess tidemark;
 
     private final Random random;
     private final Timestamps timestamps;

@@ -1,6 +1,6 @@
 package io.tidemark.range;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.log.IsolationLevel;
@@ -28,9 +28,9 @@ import java.util.Set;
 final class RangeTestTopic extends TestEnvironment {
     final Topic topic;
     final StoreUsageCounter usage = new StoreUsageCounter();
-    final Tidemark writer = process();
-    final Tidemark reader =
-            new Tidemark(new MeteredObjectStore(objects(), usage), new MeteredItemStore(items(), usage), environment());
+    final TestProcess writer = process();
+    final TestProcess reader = new TestProcess(
+            new MeteredObjectStore(objects(), usage), new MeteredItemStore(items(), usage), environment());
 
     RangeTestTopic(int partitions) {
         super(1);

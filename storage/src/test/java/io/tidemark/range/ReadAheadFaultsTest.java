@@ -3,7 +3,7 @@ package io.tidemark.range;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.WorkMemory;
@@ -58,7 +58,7 @@ final class ReadAheadFaultsTest {
     @ParameterizedTest
     @EnumSource
     void faultFurtherOnFailsOnlyThePageThatReachesIt(Fault fault) {
-        Tidemark reader = log.process(cause(fault));
+        TestProcess reader = log.process(cause(fault));
 
         RangePage page = value(reader.readRange(second, Optional.empty(), CountedRead.limits(20)));
 
@@ -72,7 +72,7 @@ final class ReadAheadFaultsTest {
 
     @Test
     void pageEndsBeforeADamagedBlockThatItHasDownloaded() {
-        Tidemark reader = log.process(cause(Fault.DAMAGED_OBJECT));
+        TestProcess reader = log.process(cause(Fault.DAMAGED_OBJECT));
 
         assertThat(value(reader.readRange(second, Optional.empty(), CountedRead.limits(100)))
                         .records())

@@ -1,6 +1,6 @@
 package io.tidemark.range;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
@@ -63,7 +63,7 @@ enum SampleLog {
 
     private static TimedLog compressed() {
         TimedLog log = new TimedLog(1);
-        Tidemark writer = log.process();
+        TestProcess writer = log.process();
         Random random = new Random(1);
         for (long first = 0; first < 50_000; first += 100) {
             List<NewRecord> records = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.tidemark.range;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.range.RangeQuery.Order;
 import io.tidemark.simulation.RemoteProcess;
@@ -48,7 +48,7 @@ final class SplitCostTest {
         }
         List<ItemQueryResult> answers = new ArrayList<>();
         RangeQuery query = CountedRead.query(log, TimeRange.ALL, Order.NEWEST);
-        Tidemark reader = log.process(new StoreInterceptor() {
+        TestProcess reader = log.process(new StoreInterceptor() {
             @Override
             public <T> T intercept(StoreCall call, Supplier<T> action) {
                 T result = action.get();

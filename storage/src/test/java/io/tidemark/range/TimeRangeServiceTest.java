@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -180,7 +180,7 @@ class TimeRangeServiceTest {
                         .as("objects that the sweep has left")
                         .isEmpty();
             });
-            Tidemark reader = moved.process(faults);
+            TestProcess reader = moved.process(faults);
             List<Long> times = new ArrayList<>();
             Optional<String> token = FIRST;
             do {

@@ -4,7 +4,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -99,7 +99,7 @@ final class AgeTest {
             new MeteredObjectStore(store.objects(), meter),
             random,
             Runnable::run);
-    private final Tidemark log = env.process();
+    private final TestProcess log = env.process();
 
     /** The largest value of each count, in the current period. */
     private final Map<String, Double> peaks = new TreeMap<>();

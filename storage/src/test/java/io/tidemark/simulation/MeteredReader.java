@@ -1,6 +1,6 @@
 package io.tidemark.simulation;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 public class MeteredReader {
     public final StoreUsageCounter meter = new StoreUsageCounter();
     public final TimedLog log;
-    public final Tidemark tidemark;
+    public final TestProcess tidemark;
     private final RoundTrips roundTrips = new RoundTrips();
 
     /** What an operation has read. The bytes are those from the bucket. */
@@ -22,7 +22,7 @@ public class MeteredReader {
 
     public MeteredReader(TimedLog log) {
         this.log = log;
-        this.tidemark = new Tidemark(
+        this.tidemark = new TestProcess(
                 new MeteredObjectStore(new InterceptedObjectStore(log.bucket(), roundTrips), meter),
                 new MeteredItemStore(log.items(roundTrips), meter),
                 new RuntimeEnvironment(log.clock(), new Random(1), pause -> {}, task -> new Thread(task).start()));

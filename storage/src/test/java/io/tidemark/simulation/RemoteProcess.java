@@ -1,6 +1,6 @@
 package io.tidemark.simulation;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -17,7 +17,7 @@ public final class RemoteProcess {
     public final ObjectStore objects;
     public final ItemStore items;
     public final RuntimeEnvironment environment;
-    public final Tidemark tidemark;
+    public final TestProcess tidemark;
 
     private final Waits waits = new Waits();
     private final StoreUsageCounter meter = new StoreUsageCounter();
@@ -33,7 +33,7 @@ public final class RemoteProcess {
         this.objects = new MeteredObjectStore(new InterceptedObjectStore(bucket, waits), meter);
         this.items = new MeteredItemStore(new InterceptedItemStore(table, waits), meter);
         this.environment = new RuntimeEnvironment(clock, new Random(1), waits, waits);
-        this.tidemark = new Tidemark(objects, items, environment);
+        this.tidemark = new TestProcess(objects, items, environment);
     }
 
     /** See {@link Waits#work}. */

@@ -2,7 +2,7 @@ package io.tidemark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
@@ -188,7 +188,7 @@ public class TestEnvironment {
     }
 
     /** Starts a simulated Tidemark process. It uses the stores of this environment, and its caches are empty. */
-    public final Tidemark process() {
+    public final TestProcess process() {
         return process(StoreInterceptor.NONE);
     }
 
@@ -196,12 +196,12 @@ public class TestEnvironment {
      * Starts a simulated Tidemark process whose store calls go through the interceptor. So a test can make these calls
      * fail.
      */
-    public final Tidemark process(StoreInterceptor interceptor) {
+    public final TestProcess process(StoreInterceptor interceptor) {
         return process(interceptor, environment);
     }
 
-    public final Tidemark process(StoreInterceptor interceptor, RuntimeEnvironment other) {
-        return new Tidemark(objects(interceptor), items(interceptor), other);
+    public final TestProcess process(StoreInterceptor interceptor, RuntimeEnvironment other) {
+        return new TestProcess(objects(interceptor), items(interceptor), other);
     }
 
     public final Topic create(String name, int partitions, Map<String, String> configs) {
@@ -231,17 +231,18 @@ public class TestEnvironment {
         return page.entries();
     }
 
-    public static ResultOrError<BatchAppendResult> produce(Tidemark process, TopicPartition partition, Bytes batch) {
+    public static ResultOrError<BatchAppendResult> produce(TestProcess process, TopicPartition partition, Bytes batch) {
         return process.produce(new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(partition, batch))))
                 .get(0);
     }
 
-    public static ResultOrError<OffsetLookupResult> list(Tidemark process, TopicPartition partition, long timestamp) {
+    public static ResultOrError<OffsetLookupResult> list(
+            TestProcess process, TopicPartition partition, long timestamp) {
         return list(process, partition, timestamp, IsolationLevel.READ_UNCOMMITTED);
     }
 
     public static ResultOrError<OffsetLookupResult> list(
-            Tidemark process, TopicPartition partition, long timestamp, IsolationLevel isolation) {
+            TestProcess process, TopicPartition partition, long timestamp, IsolationLevel isolation) {
         ListOffsetsRequest.OffsetQuery entry =
                 new ListOffsetsRequest.OffsetQuery(partition, timestamp, Optional.empty());
         return process.listOffsets(new ListOffsetsRequest(isolation, false, List.of(entry)))
@@ -249,7 +250,7 @@ public class TestEnvironment {
     }
 
     public static FetchResult fetch(
-            Tidemark process, TopicPartition partition, long offset, int sizeBytes, IsolationLevel isolation) {
+            TestProcess process, TopicPartition partition, long offset, int sizeBytes, IsolationLevel isolation) {
         FetchResult result = process.fetch(
                 new FetchRequest(partition, offset, sizeBytes, isolation, Duration.ZERO, Optional.empty()));
         if (result instanceof FetchedBatches fetched) {

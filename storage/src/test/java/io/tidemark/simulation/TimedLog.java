@@ -1,6 +1,6 @@
 package io.tidemark.simulation;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.Places;
@@ -38,7 +38,7 @@ public final class TimedLog extends TestEnvironment {
 
     private final Topic topic;
     private final ObjectStore bucket;
-    private final Tidemark writer = process();
+    private final TestProcess writer = process();
     private long next;
     private boolean hasKeys;
 

@@ -1,6 +1,6 @@
 package io.tidemark.simulation;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
@@ -70,20 +70,20 @@ public final class TopicEnvironment extends TestEnvironment {
         return new TopicPartition(TOPIC, partition);
     }
 
-    public static ResultOrError<BatchAppendResult> produce(Tidemark process, int partition, Bytes batch) {
+    public static ResultOrError<BatchAppendResult> produce(TestProcess process, int partition, Bytes batch) {
         return produce(process, partition(partition), batch);
     }
 
-    public static ResultOrError<OffsetLookupResult> list(Tidemark process, int partition, long timestamp) {
+    public static ResultOrError<OffsetLookupResult> list(TestProcess process, int partition, long timestamp) {
         return list(process, partition(partition), timestamp);
     }
 
-    public static FetchResult fetch(Tidemark process, int partition, long offset, int sizeBytes) {
+    public static FetchResult fetch(TestProcess process, int partition, long offset, int sizeBytes) {
         return fetch(process, partition(partition), offset, sizeBytes, IsolationLevel.READ_UNCOMMITTED);
     }
 
     /** Returns all records from this offset to the high watermark, in order. */
-    public static List<StoredRecord> readFrom(Tidemark process, int partition, long offset) {
+    public static List<StoredRecord> readFrom(TestProcess process, int partition, long offset) {
         List<StoredRecord> records = new ArrayList<>();
         long next = offset;
         while (true) {

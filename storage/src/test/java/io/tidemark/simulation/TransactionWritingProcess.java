@@ -1,6 +1,6 @@
 package io.tidemark.simulation;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.FetchRequest;
@@ -39,7 +39,7 @@ public final class TransactionWritingProcess {
     private final TopicEnvironment env;
     private final BatchProduceService append;
     private final TransactionMarkerWriter markers;
-    private final Tidemark tidemark;
+    private final TestProcess tidemark;
 
     public TransactionWritingProcess(TopicEnvironment env) {
         this(env, StoreInterceptor.NONE);
@@ -57,7 +57,12 @@ public final class TransactionWritingProcess {
         TailWriter tails = new TailWriter(new PartitionHeadStore(items), env.environment());
         this.env = env;
         this.append = new BatchProduceService(
-                objects, new TopicAndPartitionFinder(topics), tails, partitionAdder, env.environment());
+                objects,
+                new TopicAndPartitionFinder(topics),
+                tails,
+                partitionAdder,
+                BatchProduceService.NO_REGISTRY,
+                env.environment());
         this.markers = new TransactionMarkerWriter(topics, tails, env.environment());
         this.tidemark = env.process(faults);
     }
@@ -120,7 +125,7 @@ public final class TransactionWritingProcess {
                         .get(0));
     }
 
-    public Tidemark tidemark() {
+    public TestProcess tidemark() {
         return tidemark;
     }
 }

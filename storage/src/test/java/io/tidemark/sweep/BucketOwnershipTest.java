@@ -4,7 +4,7 @@ import static io.tidemark.sweep.SweepEnvironment.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.LogSegment;
@@ -82,12 +82,12 @@ final class BucketOwnershipTest {
         return named("restored", env.copyOfTable().items());
     }
 
-    private Tidemark open(ItemStore table) {
-        return new Tidemark(bucket, table, env.environment());
+    private TestProcess open(ItemStore table) {
+        return new TestProcess(bucket, table, env.environment());
     }
 
-    private Tidemark openLive(StoreInterceptor calls) {
-        return new Tidemark(
+    private TestProcess openLive(StoreInterceptor calls) {
+        return new TestProcess(
                 new InterceptedObjectStore(bucket, calls), new InterceptedItemStore(live, calls), env.environment());
     }
 
@@ -99,7 +99,7 @@ final class BucketOwnershipTest {
         }
     }
 
-    private void assertRefused(Tidemark process, String owner) {
+    private void assertRefused(TestProcess process, String owner) {
         List<StoredObject> before = bucket.list("", "", 1_000);
         for (MaintenanceRequest request : List.of(
                 DUE,
@@ -130,7 +130,7 @@ final class BucketOwnershipTest {
     @Test
     void otherTableTakesWritesAndEndsTransactions() {
         writeAndMaintain(1);
-        Tidemark other = open(restored());
+        TestProcess other = open(restored());
         beginTransaction(other);
 
         assertRefused(other, "the table live");
@@ -138,7 +138,7 @@ final class BucketOwnershipTest {
         assertTransactionHasEnded(other);
     }
 
-    private void beginTransaction(Tidemark other) {
+    private void beginTransaction(TestProcess other) {
         TopicPartition orders = new TopicPartition(topic.name(), 0);
         ProducerEpoch producer = TestEnvironment.value(
                 other.initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
@@ -150,7 +150,7 @@ final class BucketOwnershipTest {
         other.produce(new ProduceRequest(Optional.of("t"), List.of(new PartitionBatch(orders, batch))));
     }
 
-    private void assertTransactionHasEnded(Tidemark other) {
+    private void assertTransactionHasEnded(TestProcess other) {
         TopicPartition orders = new TopicPartition(topic.name(), 0);
         assertThat(TestEnvironment.value(TestEnvironment.list(other, orders, -1, IsolationLevel.READ_COMMITTED))
                         .offset())
@@ -162,7 +162,7 @@ final class BucketOwnershipTest {
     void runThatOnlyEndsTransactionsMarksNoBucket() {
         env.append(topic, 0, LARGE);
         ItemStore restored = restored();
-        Tidemark temporary = open(restored);
+        TestProcess temporary = open(restored);
         beginTransaction(temporary);
         env.passes(DAY);
 
@@ -282,7 +282,7 @@ final class BucketOwnershipTest {
     void cursorOfThisReleaseOrOfAMigrationTakesNoUnmarkedBucket() {
         env.append(topic, 0, LARGE);
         ItemStore ofOtherBucket = empty("other");
-        new Tidemark(EmbeddedStore.inMemory().objects(), ofOtherBucket, env.environment()).maintain(DUE);
+        new TestProcess(EmbeddedStore.inMemory().objects(), ofOtherBucket, env.environment()).maintain(DUE);
 
         for (ItemStore table : List.of(empty("typo"), ofOtherBucket)) {
             table.put(StoreLayout.key(), StoreLayout.encode(4), List.of());
@@ -309,7 +309,7 @@ final class BucketOwnershipTest {
         writeAndMaintain(1);
         String noted = env.garbage(DAY);
         writeAndMaintain(1);
-        Tidemark old = open(live);
+        TestProcess old = open(live);
         old.maintain(DUE);
         ItemStore restored = restored();
         env.passes(DAY);
@@ -420,7 +420,7 @@ final class BucketOwnershipTest {
     @Test
     void idleRunOnlyReadsItsQueue() {
         FaultInjector calls = new FaultInjector();
-        Tidemark process = openLive(calls);
+        TestProcess process = openLive(calls);
         process.maintain(DUE);
         int before = calls.count();
 

@@ -3,7 +3,7 @@ package io.tidemark.sweep;
 import static io.tidemark.sweep.SweepEnvironment.named;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.MaintenancePause;
@@ -63,8 +63,8 @@ final class MaintenancePauseTest {
     private final ObjectStore bucket = SizeRoutingObjectStore.bucketOf(env.objects());
     private final ItemStore live = named("live", env.items());
 
-    private Tidemark open(StoreInterceptor calls) {
-        return new Tidemark(
+    private TestProcess open(StoreInterceptor calls) {
+        return new TestProcess(
                 new InterceptedObjectStore(bucket, calls), new InterceptedItemStore(live, calls), env.environment());
     }
 
@@ -129,7 +129,7 @@ final class MaintenancePauseTest {
     @Test
     void transactionEndsDuringAPause() {
         Topic topic = dueTopic(1);
-        Tidemark process = open(StoreInterceptor.NONE);
+        TestProcess process = open(StoreInterceptor.NONE);
         process.addToTransaction(
                 "t",
                 TestEnvironment.value(
@@ -162,7 +162,7 @@ final class MaintenancePauseTest {
 
     @Test
     void idleProcessSeesAPauseBeforeItsNextSweep() {
-        Tidemark process = open(StoreInterceptor.NONE);
+        TestProcess process = open(StoreInterceptor.NONE);
         env.garbage(DAY);
         run(DUE);
         process.maintain(DUE);
@@ -178,7 +178,7 @@ final class MaintenancePauseTest {
     @Test
     void afterAnAdoptionTheOldTableIsQuietAndTheRestoredOneWorks() {
         dueTopic(1);
-        Tidemark old = open(StoreInterceptor.NONE);
+        TestProcess old = open(StoreInterceptor.NONE);
         pause();
         ItemStore restored = named("restored", env.copyOfTable().items());
         assertThat(restored.get(MaintenancePause.KEY)).isPresent();
@@ -187,7 +187,7 @@ final class MaintenancePauseTest {
 
         assertThat(old.maintain(DUE).failed()).isEmpty();
         assertThat(old.maintain(SWEEP).failed()).isEmpty();
-        assertThat(new Tidemark(bucket, restored, env.environment())
+        assertThat(new TestProcess(bucket, restored, env.environment())
                         .maintain(DUE)
                         .done())
                 .containsKey(MaintenanceStepName.MERGE);

@@ -2,7 +2,7 @@ package io.tidemark.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.LogSegment;
@@ -155,7 +155,7 @@ final class OrphanNotesTest {
         try (EmbeddedStore store = EmbeddedStore.open(directory)) {
             store.objects().putIfAbsent(env.garbage(DAY), Bytes.utf8("x"));
 
-            new Tidemark(store.objects(), store.items(), env.environment()).maintain(MaintenanceRequest.due(HOUR));
+            new TestProcess(store.objects(), store.items(), env.environment()).maintain(MaintenanceRequest.due(HOUR));
 
             assertThat(store.objects().list("", "", 1)).isEmpty();
         }

@@ -3,7 +3,7 @@ package io.tidemark.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.ObjectId;
@@ -141,7 +141,7 @@ final class OrphanObjectSweepTest {
                 env.swept();
             }
         });
-        Tidemark tidemark = env.process(stalling);
+        TestProcess tidemark = env.process(stalling);
         return SweepEnvironment.produce(tidemark, topic, 0, 5);
     }
 

@@ -2,7 +2,7 @@ package io.tidemark.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.LogSegment;
@@ -82,7 +82,7 @@ public class SweepEnvironment extends TestEnvironment {
     }
 
     public static ResultOrError<BatchAppendResult> produce(
-            Tidemark process, Topic topic, int partition, long... timestampsMs) {
+            TestProcess process, Topic topic, int partition, long... timestampsMs) {
         return produce(process, new TopicPartition(topic.name(), partition), batch(timestampsMs));
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.table;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.record.BatchWriter;
@@ -33,7 +33,7 @@ final class TableHoldTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final TestEnvironment env = new TestEnvironment(1);
-    private final Tidemark log = env.process();
+    private final TestProcess log = env.process();
 
     /** Each of them removes the first of two records with one key, within a day. */
     enum Cleanup {

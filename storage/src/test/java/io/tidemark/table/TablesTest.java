@@ -8,7 +8,7 @@ import static io.tidemark.topic.TopicConfigChange.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -38,7 +38,7 @@ final class TablesTest {
     private static final TableProgress FAILED = TableProgress.NONE.withError("disk full");
 
     private final TestEnvironment env = new TestEnvironment(1);
-    private final Tidemark log = env.process();
+    private final TestProcess log = env.process();
     private final TableRegistry tables = log.tables();
 
     @Test

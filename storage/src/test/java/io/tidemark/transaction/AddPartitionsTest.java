@@ -4,7 +4,7 @@ import static io.tidemark.simulation.TopicEnvironment.partition;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class AddPartitionsTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
     private final ProducerEpoch producer =
             TestTransactionalProducer.started(process).epoch();
 

@@ -5,7 +5,7 @@ import static io.tidemark.transaction.TestTransactionalProducer.error;
 import static io.tidemark.transaction.TestTransactionalProducer.visible;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
@@ -37,7 +37,7 @@ final class ExpiredTransactionCleanerTest {
     private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void transactionOfCrashedProducerIsAbortedAfterItsTimeout() {

@@ -6,7 +6,7 @@ import static io.tidemark.transaction.TestTransactionalProducer.visible;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.OpenTransactions;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class OlderClientTest {
     private final Queue<Supplier<?>> lateUpdates = new ArrayDeque<>();
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
     private final OlderTransactionalProducer client = OlderTransactionalProducer.started(process);
 
     @Test
@@ -220,7 +220,7 @@ final class OlderClientTest {
      * the store only when the test calls {@link #applyLateUpdate}. All later store calls of the process fail, so
      * the process cannot retry the update.
      */
-    private Tidemark stallingProcess() {
+    private TestProcess stallingProcess() {
         FaultInjector faults =
                 new FaultInjector().delayWith(lateUpdates::add).lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
         faults.loseIf(call -> faults.triggered() ? Optional.of(Loss.NO_EFFECT_UNKNOWN) : Optional.empty());

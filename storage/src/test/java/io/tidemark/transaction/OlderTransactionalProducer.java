@@ -2,7 +2,7 @@ package io.tidemark.transaction;
 
 import static io.tidemark.simulation.TopicEnvironment.value;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.FetchRequest;
@@ -29,24 +29,24 @@ import java.util.Optional;
 final class OlderTransactionalProducer {
     private static final String ID = TestTransactionalProducer.ID;
 
-    private final Tidemark process;
+    private final TestProcess process;
     private final Map<Integer, Integer> sequences = new HashMap<>();
     private ProducerEpoch producer;
     private int firstSequence;
 
-    private OlderTransactionalProducer(Tidemark process, ProducerEpoch producer) {
+    private OlderTransactionalProducer(TestProcess process, ProducerEpoch producer) {
         this.process = process;
         this.producer = producer;
     }
 
-    static OlderTransactionalProducer started(Tidemark process) {
+    static OlderTransactionalProducer started(TestProcess process) {
         InitProducerIdParameters request =
                 InitProducerIdParameters.begin(Optional.of(ID), TestTransactionalProducer.TIMEOUT);
         return new OlderTransactionalProducer(process, value(process.initProducer(request)));
     }
 
     /** Returns a copy of this producer that sends its requests to another Tidemark process. */
-    OlderTransactionalProducer on(Tidemark other) {
+    OlderTransactionalProducer on(TestProcess other) {
         OlderTransactionalProducer copy = new OlderTransactionalProducer(other, producer);
         copy.sequences.putAll(sequences);
         return copy;

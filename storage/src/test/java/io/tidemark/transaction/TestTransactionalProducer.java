@@ -1,6 +1,6 @@
 package io.tidemark.transaction;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.FetchRequest;
@@ -28,28 +28,28 @@ public final class TestTransactionalProducer {
     static final String ID = "payments";
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final Tidemark process;
+    private final TestProcess process;
     private final Map<Integer, Integer> sequences = new HashMap<>();
     private Optional<ProducerEpoch> epoch = Optional.empty();
 
-    TestTransactionalProducer(Tidemark process) {
+    TestTransactionalProducer(TestProcess process) {
         this.process = process;
     }
 
     /** Creates a producer that already has this epoch, but has not sent any batch yet. */
-    TestTransactionalProducer(Tidemark process, ProducerEpoch epoch) {
+    TestTransactionalProducer(TestProcess process, ProducerEpoch epoch) {
         this(process);
         this.epoch = Optional.of(epoch);
     }
 
-    public static TestTransactionalProducer started(Tidemark process) {
+    public static TestTransactionalProducer started(TestProcess process) {
         TestTransactionalProducer client = new TestTransactionalProducer(process);
         TopicEnvironment.value(client.init());
         return client;
     }
 
     /** Returns a copy of this producer that sends its requests to another Tidemark process. */
-    TestTransactionalProducer on(Tidemark other) {
+    TestTransactionalProducer on(TestProcess other) {
         TestTransactionalProducer client = new TestTransactionalProducer(other);
         client.epoch = epoch;
         client.sequences.putAll(sequences);
@@ -129,7 +129,7 @@ public final class TestTransactionalProducer {
     }
 
     /** Fetches a partition from offset 0 on, with the isolation level READ_COMMITTED. */
-    static FetchedBatches committed(Tidemark process, int partition) {
+    static FetchedBatches committed(TestProcess process, int partition) {
         return (FetchedBatches) process.fetch(new FetchRequest(
                 TopicEnvironment.partition(partition),
                 0,
@@ -140,7 +140,7 @@ public final class TestTransactionalProducer {
     }
 
     /** Returns the record values that an application sees if its consumer reads this partition with READ_COMMITTED. */
-    static List<String> visible(Tidemark process, int partition) {
+    static List<String> visible(TestProcess process, int partition) {
         return ReadCommittedFilter.shown(committed(process, partition), 0).stream()
                 .map(each -> each.value().orElseThrow().utf8())
                 .toList();

@@ -5,7 +5,7 @@ import static io.tidemark.transaction.TestTransactionalProducer.error;
 import static io.tidemark.transaction.TestTransactionalProducer.visible;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.TransactionItem;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests complete transactions while no process crashes and the store does not fail. */
 final class TransactionCoordinatorTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(3);
-    private final Tidemark process = env.process();
+    private final TestProcess process = env.process();
 
     @Test
     void readersSeeCommittedTransactionsButNoAbortedOnes() {
@@ -243,20 +243,20 @@ final class TransactionCoordinatorTest {
     @Test
     void allocating1500UniqueProducerIdsNeedsAtMostFourStoreCalls() {
         FaultInjector faults = new FaultInjector();
-        List<Tidemark> processes = List.of(env.process(faults), env.process());
+        List<TestProcess> processes = List.of(env.process(faults), env.process());
         Set<Long> given = new HashSet<>();
         for (int i = 0; i < 1_500; i++) {
-            for (Tidemark each : processes) {
+            for (TestProcess each : processes) {
                 assertThat(given.add(idempotent(each))).isTrue();
             }
         }
         assertThat(faults.calls()).hasSizeLessThanOrEqualTo(4);
-        processes.get(0).restored();
+        processes.get(0).log().transactions().dropCachedState();
         assertThat(given.add(idempotent(processes.get(0)))).isTrue();
         assertThat(faults.calls()).hasSizeLessThanOrEqualTo(5);
     }
 
-    private static long idempotent(Tidemark each) {
+    private static long idempotent(TestProcess each) {
         ProducerEpoch producer =
                 value(each.initProducer(InitProducerIdParameters.begin(Optional.empty(), Duration.ZERO)));
         assertThat(producer.epoch()).isZero();
@@ -323,7 +323,7 @@ final class TransactionCoordinatorTest {
     void invalidRequestsReturnTheSameErrorAsKafkaAndStoreNothing() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector();
-        Tidemark watched = env.process(faults);
+        TestProcess watched = env.process(faults);
         assertThat(error(init(watched, "", 60_000))).isEqualTo(KafkaError.INVALID_REQUEST);
         assertThat(error(init(watched, "x".repeat(513), 60_000))).isEqualTo(KafkaError.INVALID_REQUEST);
         assertThat(error(init(watched, "t", 0))).isEqualTo(KafkaError.INVALID_TRANSACTION_TIMEOUT);
@@ -347,11 +347,11 @@ final class TransactionCoordinatorTest {
         assertThat(faults.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
     }
 
-    private static ResultOrError<ProducerEpoch> init(Tidemark process, String id, long timeoutMs) {
+    private static ResultOrError<ProducerEpoch> init(TestProcess process, String id, long timeoutMs) {
         return process.initProducer(InitProducerIdParameters.begin(Optional.of(id), Duration.ofMillis(timeoutMs)));
     }
 
-    private static ResultOrError<EndTransactionResult> end(Tidemark process, String id, long producerId, int epoch) {
+    private static ResultOrError<EndTransactionResult> end(TestProcess process, String id, long producerId, int epoch) {
         return process.endTransaction(new EndTransactionRequest(id, producerId, epoch, true));
     }
 }

@@ -2,7 +2,7 @@ package io.tidemark.lake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
@@ -73,7 +73,7 @@ class BacklogInSmallHeapIT {
             try (EmbeddedStore store = EmbeddedStore.open(Path.of(arguments[0], "log"))) {
                 RuntimeEnvironment environment =
                         new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, threads);
-                Tidemark log = new Tidemark(store.objects(), store.items(), environment);
+                TestProcess log = new TestProcess(store.objects(), store.items(), environment);
                 long records = fill(log, backlogBytes);
 
                 DirectoryCatalog catalog = new DirectoryCatalog(Path.of(arguments[0], "tables"));
@@ -89,7 +89,7 @@ class BacklogInSmallHeapIT {
         }
 
         /** Small records come first. Then follow some of almost 1 MB, for which estimates from the small ones fail. */
-        private static long fill(Tidemark log, long backlogBytes) {
+        private static long fill(TestProcess log, long backlogBytes) {
             Map<String, String> configs =
                     Map.of(TopicConfig.TABLE_ENABLE, "true", TopicConfig.TABLE_COLUMNS, "id long, text string");
             TestEnvironment.value(log.topics().create(new NewTopic("orders", Optional.of(4), configs)));
@@ -112,12 +112,12 @@ class BacklogInSmallHeapIT {
         }
 
         /** The first run stops after twelve smaller files, so that the second has a large merge too. */
-        private static Table copy(Tidemark log, DirectoryCatalog catalog, long backlogBytes) {
+        private static Table copy(TestProcess log, DirectoryCatalog catalog, long backlogBytes) {
             Lake.Limits small = new Lake.Limits(backlogBytes / 32, Lake.Limits.DEFAULT.largeFileBytes());
             Path data = Path.of(catalog.locationOf("orders", Instant.EPOCH), "data");
-            LakeReport first = new Lake(log, catalog, Clock.systemUTC(), small)
+            LakeReport first = new Lake(log.services(), catalog, Clock.systemUTC(), small)
                     .run(() -> !Files.isDirectory(data) || data.toFile().list().length <= 12);
-            LakeReport rest = new Lake(log, catalog, Clock.systemUTC()).run(() -> true);
+            LakeReport rest = new Lake(log.services(), catalog, Clock.systemUTC()).run(() -> true);
             assertThat(first.bytes() + rest.bytes()).isGreaterThan(backlogBytes);
             assertThat(rest.failedTables()).isEmpty();
             return new BaseTable(catalog.open("orders"), "orders");

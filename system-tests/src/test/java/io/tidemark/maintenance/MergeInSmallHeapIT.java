@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -55,7 +55,7 @@ final class MergeInSmallHeapIT {
             List<PartitionBatch> batches = IntStream.range(0, PARTITIONS)
                     .mapToObj(partition -> new PartitionBatch(TopicEnvironment.partition(partition), batch))
                     .toList();
-            Tidemark writer = env.process();
+            TestProcess writer = env.process();
             for (int i = 0; i < REQUESTS; i++) {
                 writer.produce(new ProduceRequest(Optional.empty(), batches)).forEach(TopicEnvironment::value);
             }

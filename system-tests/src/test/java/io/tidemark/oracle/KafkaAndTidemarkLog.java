@@ -2,7 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.simulation.ManualClock;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class KafkaAndTidemarkLog implements ComparedLog {
         clock = ManualClock.atSystemTime();
         broker = new KafkaLog(KafkaBroker.running().connect());
         this.stores = stores;
-        Tidemark process = stores.tidemark(clock, 1);
+        TestProcess process = stores.tidemark(clock, 1);
         tidemark = new TidemarkLog(process);
         compared = stores.access().apply(process);
     }

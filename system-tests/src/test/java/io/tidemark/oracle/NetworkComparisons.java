@@ -3,7 +3,7 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.KafkaServer;
@@ -116,7 +116,7 @@ public abstract class NetworkComparisons {
     @Nightly
     class TransactionalProducerOverNetwork extends TransactionalProducerMatchesKafkaIT {
         @Override
-        ComparedProducer calls(Tidemark tidemark) {
+        ComparedProducer calls(TestProcess tidemark) {
             return new KafkaProducerCalls(connect(tidemark));
         }
     }
@@ -194,11 +194,11 @@ public abstract class NetworkComparisons {
         return TestStores.inMemory().withAccess(tidemark -> new KafkaLog(connect(tidemark)));
     }
 
-    private static KafkaConnection connect(Tidemark tidemark) {
+    private static KafkaConnection connect(TestProcess tidemark) {
         try {
             KafkaServer server = KafkaServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    tidemark,
+                    tidemark.services(),
                     "test",
                     new BrokerSettings(false, Duration.ofMinutes(15), Map.of(), true, Optional.empty()),
                     SystemEnvironment.create());

@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.PartitionBatch;
@@ -19,9 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
  * compare them with the results of a broker.
  */
 final class TidemarkProducerCalls implements ComparedProducer {
-    private final Tidemark tidemark;
+    private final TestProcess tidemark;
 
-    TidemarkProducerCalls(Tidemark tidemark) {
+    TidemarkProducerCalls(TestProcess tidemark) {
         this.tidemark = tidemark;
     }
 

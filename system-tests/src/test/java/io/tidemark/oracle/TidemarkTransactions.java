@@ -49,6 +49,7 @@ final class TidemarkTransactions {
                 new TopicAndPartitionFinder(topics),
                 tails,
                 TransactionWritingProcess.ALLOW_ALL,
+                BatchProduceService.NO_REGISTRY,
                 environment);
         this.markers = new TransactionMarkerWriter(topics, tails, environment);
     }

@@ -3,7 +3,7 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.oracle.ComparedProducer.Given;
 import io.tidemark.simulation.ManualClock;
@@ -46,7 +46,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     /** Returns the producer that sends the test's requests to Tidemark. */
-    ComparedProducer calls(Tidemark tidemark) {
+    ComparedProducer calls(TestProcess tidemark) {
         return new TidemarkProducerCalls(tidemark);
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.server;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
@@ -40,7 +40,7 @@ public final class SubscriptionDeliverer {
         Path file = Path.of(arguments[3]);
         String name = arguments[4];
         try (AwsStores stores = AwsStores.open(settings, new SecureRandom())) {
-            SubscriptionService subscriptions = new Tidemark(
+            SubscriptionService subscriptions = new TestProcess(
                             stores.objects(), stores.items(), ProductionRuntimeEnvironment.create())
                     .subscriptions();
             SubscriberInvoker subscriber = (function, records) -> append(file, name, records);

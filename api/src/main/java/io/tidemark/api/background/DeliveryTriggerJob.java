@@ -1,6 +1,6 @@
 package io.tidemark.api.background;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Consumers;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
@@ -50,15 +50,16 @@ public final class DeliveryTriggerJob implements Job {
             started.incrementAndGet();
             service.delivery().startQueue().accept(queue);
         };
-        Tidemark log = service.tidemark();
+        Consumers consumers = service.consumers();
         if (event.get(RECORDS) instanceof List<?> records) {
             List<ItemKey> changed = changed(records);
-            log.subscriptions().wakeForItems(changed, start);
-            log.queueFunctions().wakeForItems(changed, startQueue);
+            consumers.subscriptions().wakeForItems(changed, start);
+            consumers.queueFunctions().wakeForItems(changed, startQueue);
         } else {
             // Queues come first, because one that is damaged throws nothing, and so cannot stop the subscriptions.
-            Optional<Duration> ofQueues = log.queueFunctions().wakeDueAndMeasureLag(startQueue);
-            log.subscriptions()
+            Optional<Duration> ofQueues = consumers.queueFunctions().wakeDueAndMeasureLag(startQueue);
+            consumers
+                    .subscriptions()
                     .wakeDueAndMeasureLag(start)
                     .flatMap(lag -> ofQueues.map(other -> Collections.max(List.of(lag, other))))
                     .ifPresent(lag -> invocation.add(InvocationMetric.SUBSCRIPTION_LAG, lag.toSeconds()));

@@ -85,7 +85,7 @@ public final class MaintenanceJob implements Job {
         Duration left = invocation.context().timeLimit();
         Duration margin = service.maintenanceMargin();
         Duration budget = left.compareTo(margin.multipliedBy(2)) > 0 ? left.minus(margin) : left.dividedBy(2);
-        MaintenanceRunner runner = service.tidemark().maintenance();
+        MaintenanceRunner runner = service.operations().maintenance();
         MaintenanceReport report = isHelper
                 ? runner.help(Collections.min(
                         List.of(deadline(event), service.clock().instant().plus(budget))))

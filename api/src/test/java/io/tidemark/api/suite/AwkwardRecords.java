@@ -1,6 +1,6 @@
 package io.tidemark.api.suite;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.common.Bytes;
@@ -22,13 +22,13 @@ public final class AwkwardRecords {
     private AwkwardRecords() {}
 
     /** Creates a topic with one partition that accepts large records. */
-    public static void createTopic(Tidemark tidemark, String topic) {
+    public static void createTopic(TestProcess tidemark, String topic) {
         HttpErrorConverter.valueOf(
                 tidemark.topics().create(new NewTopic(topic, Optional.of(1), Map.of("max.message.bytes", "20000000"))));
     }
 
     /** Appends one batch with these values. */
-    public static void append(Tidemark tidemark, String topic, String... values) {
+    public static void append(TestProcess tidemark, String topic, String... values) {
         List<NewRecord> records = Stream.of(values)
                 .map(value -> new NewRecord(1_000, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of()))
                 .toList();

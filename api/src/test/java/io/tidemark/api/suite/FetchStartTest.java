@@ -4,7 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.layout.PartitionHead;
@@ -72,7 +72,7 @@ abstract class FetchStartTest {
         FaultInjector calls = new FaultInjector();
         RuntimeEnvironment reallySleeps = new RuntimeEnvironment(
                 log.clock(), new Random(1), pause -> LockSupport.parkNanos(pause.toNanos()), Runnable::run);
-        Tidemark tidemark = log.process(calls, reallySleeps);
+        TestProcess tidemark = log.process(calls, reallySleeps);
         String poll = TOPICS + "/timed/partitions/0/records?from=5000&max_wait_ms=";
         try (InMemoryApiClient timed = new InMemoryApiClient(tidemark, log.clock())) {
             CompletableFuture<HttpAnswer> waiting =

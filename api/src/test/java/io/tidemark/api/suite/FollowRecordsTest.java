@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.metered.MeteredItemStore;
@@ -29,7 +29,7 @@ abstract class FollowRecordsTest {
 
     private final TestEnvironment env = new TestEnvironment(1);
     private final StoreUsageCounter usage = new StoreUsageCounter();
-    private final Tidemark tidemark = new Tidemark(
+    private final TestProcess tidemark = new TestProcess(
             new MeteredObjectStore(env.objects(), usage), new MeteredItemStore(env.items(), usage), env.environment());
 
     @AutoClose

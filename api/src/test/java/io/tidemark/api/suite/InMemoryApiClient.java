@@ -3,9 +3,10 @@ package io.tidemark.api.suite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.DeliveryFilters;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.MediaType;
@@ -37,7 +38,7 @@ public final class InMemoryApiClient implements AutoCloseable {
 
     private static final OpenApiChecker DESCRIPTION = new OpenApiChecker();
 
-    private final Tidemark tidemark;
+    private final TestProcess tidemark;
     private final ApiHost host = ServiceLoader.load(ApiHost.class).findFirst().orElseThrow();
 
     /** The HTTP answer that a client would receive. */
@@ -70,11 +71,11 @@ public final class InMemoryApiClient implements AutoCloseable {
         this(tidemark(random), Clock.fixed(NOW, ZoneOffset.UTC));
     }
 
-    public InMemoryApiClient(Tidemark tidemark, Clock clock) {
+    public InMemoryApiClient(TestProcess tidemark, Clock clock) {
         this.tidemark = tidemark;
-        HandlerDependencies service = new HandlerDependencies(tidemark, CLUSTER, clock);
-        tidemark.useFilters(new DeliveryFilters(service.schemas().lookup()));
-        RecordSchemas.connect(tidemark, service.schemas(), clock);
+        HandlerDependencies service = TestDependencies.of(tidemark, CLUSTER, clock);
+        tidemark.use(RecordSchemas.plugins(
+                service.schemas(), new DeliveryFilters(service.schemas().lookup()), clock));
         host.start(service);
     }
 
@@ -83,16 +84,16 @@ public final class InMemoryApiClient implements AutoCloseable {
         host.close();
     }
 
-    private static Tidemark tidemark(Random random) {
+    private static TestProcess tidemark(Random random) {
         NewStores store = NewStores.create();
         Clock clock = Clock.fixed(NOW, ZoneOffset.UTC);
-        return new Tidemark(
+        return new TestProcess(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, random, InMemoryApiClient::pause, Runnable::run));
     }
 
-    public Tidemark tidemark() {
+    public TestProcess tidemark() {
         return tidemark;
     }
 

@@ -1,7 +1,9 @@
 package io.tidemark.benchmarks.bill;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.Tidemark;
+import io.tidemark.LogStores;
+import io.tidemark.RecordPlugins;
+import io.tidemark.TidemarkServices;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.benchmarks.bill.BilledStores.Phase;
@@ -10,6 +12,7 @@ import io.tidemark.benchmarks.bill.Workload.Arrivals;
 import io.tidemark.benchmarks.bill.Workload.Library;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.server.groups.LagMonitor;
 import io.tidemark.server.kafka.KafkaServer;
@@ -118,19 +121,19 @@ final class Trial implements AutoCloseable {
     }
 
     Result run() throws IOException, InterruptedException {
-        Tidemark tidemark = newProcess();
-        tidemark.topics().create(new NewTopic(Clients.TOPIC, Optional.of(workload.partitions()), Map.of()));
+        TidemarkServices services = newProcess();
+        services.log().topics().create(new NewTopic(Clients.TOPIC, Optional.of(workload.partitions()), Map.of()));
         Result result;
         try {
             while (servers.size() < setup.servers()) {
-                servers.add(startServer(servers.isEmpty() ? tidemark : newProcess()));
+                servers.add(startServer(servers.isEmpty() ? services : newProcess()));
             }
             await(
                     "the servers know each other",
                     () -> servers.stream().allMatch(server -> server.addresses().size() == setup.servers()));
             result = runClients(new Clients(setup, servers.get(0).bootstrapServers(), time, tally));
             stores.limitWriteUnits(OptionalDouble.empty());
-            billLagMonitor(servers.get(0), tidemark);
+            billLagMonitor(servers.get(0), services);
         } finally {
             servers.forEach(KafkaServer::close);
         }
@@ -139,7 +142,7 @@ final class Trial implements AutoCloseable {
         return result;
     }
 
-    private KafkaServer startServer(Tidemark tidemark) throws IOException {
+    private KafkaServer startServer(TidemarkServices services) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         // Lanes need a host name.
         String host = workload.library() == Library.LIBRDKAFKA_WITH_LANES ? "localhost" : "127.0.0.1";
@@ -149,7 +152,7 @@ final class Trial implements AutoCloseable {
                 Map.of(),
                 false,
                 Optional.of(InetSocketAddress.createUnresolved(host, 0)));
-        return KafkaServer.start(address, tidemark, "bill", shared, new SlowServerEnvironment(time));
+        return KafkaServer.start(address, services, "bill", shared, new SlowServerEnvironment(time));
     }
 
     private Result runClients(Clients clients) throws InterruptedException {
@@ -208,7 +211,7 @@ final class Trial implements AutoCloseable {
         return Collections.max(List.of(least, interval.multipliedBy(intervals)));
     }
 
-    private Tidemark newProcess() {
+    private TidemarkServices newProcess() {
         TidemarkSettings usual = TidemarkSettings.DEFAULT;
         TidemarkSettings settings = new TidemarkSettings(
                         usual.maintenance(), usual.maxTransactionTimeout(), CACHE_BYTES, /* sealsInBackground= */ true)
@@ -216,7 +219,8 @@ final class Trial implements AutoCloseable {
                 .withMaxEarlyFlushes(setup.maxEarlyFlushes());
         RuntimeEnvironment environment =
                 new RuntimeEnvironment(time.withZone(ZoneOffset.UTC), new SecureRandom(), time::sleep, threads);
-        return new Tidemark(stores.objects(), stores.items(), environment, settings);
+        return new TidemarkServices(
+                LogStores.of(stores.objects(), stores.items(), environment), settings, RecordPlugins.NONE);
     }
 
     private void await(String what, BooleanSupplier condition) throws InterruptedException {
@@ -332,10 +336,10 @@ final class Trial implements AutoCloseable {
     }
 
     /** The server measures the lag each minute, so a short run would miss it. The first pass fills its cache. */
-    private void billLagMonitor(KafkaServer server, Tidemark tidemark) {
+    private void billLagMonitor(KafkaServer server, TidemarkServices services) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrapServers()))) {
             LagMonitor monitor =
-                    new LagMonitor(admin, tidemark, time.withZone(ZoneOffset.UTC), new PrometheusRegistry());
+                    new LagMonitor(admin, services.log(), time.withZone(ZoneOffset.UTC), new PrometheusRegistry());
             monitor.run();
             stores.takeDollars();
             monitor.run();
@@ -350,7 +354,7 @@ final class Trial implements AutoCloseable {
      * @param traffic how long the producers need for the records of this run
      */
     private void billMaintenance(Duration traffic) {
-        Tidemark maintenance = newProcess();
+        MaintenanceRunner maintenance = newProcess().operations().maintenance();
         Set<MaintenanceStepName> steps = EnumSet.complementOf(EnumSet.of(MaintenanceStepName.SWEEP));
         stores.takeDollars();
         stores.begin(Phase.MERGE);
@@ -384,8 +388,8 @@ final class Trial implements AutoCloseable {
         stores.takeDollars().values().forEach(dollars -> add(Cause.SCHEDULE, dollars, Duration.ofMinutes(1)));
     }
 
-    private static MaintenanceReport maintain(Tidemark process, Set<MaintenanceStepName> steps) {
-        MaintenanceReport report = process.maintain(new MaintenanceRequest(MAINTENANCE_BUDGET, steps, Set.of()));
+    private static MaintenanceReport maintain(MaintenanceRunner maintenance, Set<MaintenanceStepName> steps) {
+        MaintenanceReport report = maintenance.run(new MaintenanceRequest(MAINTENANCE_BUDGET, steps, Set.of()));
         if (!report.failed().isEmpty()) {
             throw new IllegalStateException("maintenance has failed: " + report.failed());
         }

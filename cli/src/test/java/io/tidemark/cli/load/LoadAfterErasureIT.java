@@ -2,7 +2,7 @@ package io.tidemark.cli.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.partition.IdleProducerStore;
@@ -41,7 +41,7 @@ final class LoadAfterErasureIT {
     @BeforeEach
     void start(@TempDir Path directory) {
         log.passes(Duration.between(log.now(), Instant.now()));
-        host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+        host.start(TestDependencies.of(log.process(), "test", log.clock()));
         rig = new LoadRig(host.url(), directory, 1);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.server.http.ServerApiHost;
 import io.tidemark.simulation.FaultInjector;
@@ -267,7 +267,7 @@ final class EraseCommandIT {
         TestEnvironment log = new TestEnvironment(1);
         log.passes(Duration.between(log.now(), Instant.now()));
         try (ServerApiHost host = new ServerApiHost()) {
-            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            host.start(TestDependencies.of(log.process(), "test", log.clock()));
             url = host.url();
             run("", "topics create TOPIC -p 3 retention.ms=-1");
             run("1\n2\n", "write TOPIC -k other -p 0");
@@ -331,7 +331,7 @@ final class EraseCommandIT {
         log.passes(Duration.between(log.now(), Instant.now()));
         List<String> people = IntStream.range(0, 30).mapToObj(i -> "c-" + i).toList();
         try (ServerApiHost host = new ServerApiHost()) {
-            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            host.start(TestDependencies.of(log.process(), "test", log.clock()));
             url = host.url();
             create("max.compaction.lag.ms=1d");
             run("", "write TOPIC stays -k other");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.layout.TableItem;
@@ -308,7 +308,7 @@ final class EraseCopiesIT {
     /** Returns the result of the last command. */
     private CommandResult resultIn(TestEnvironment log, String... lines) {
         try (ServerApiHost host = new ServerApiHost()) {
-            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            host.start(TestDependencies.of(log.process(), "test", log.clock()));
             url = host.url();
             Stream.of(lines).limit(lines.length - 1L).forEach(this::run);
             return result(lines[lines.length - 1]);

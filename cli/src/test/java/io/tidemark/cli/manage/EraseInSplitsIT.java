@@ -3,7 +3,7 @@ package io.tidemark.cli.manage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
@@ -157,7 +157,7 @@ final class EraseInSplitsIT {
         TestEnvironment log = new TestEnvironment(1);
         log.passes(Duration.between(log.now(), Instant.now()));
         try (ServerApiHost host = new ServerApiHost()) {
-            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            host.start(TestDependencies.of(log.process(), "test", log.clock()));
             log.create(topic, 2, Map.of("cleanup.policy", "compact"));
             String url = host.url().toString();
             IntStream.range(0, 10)

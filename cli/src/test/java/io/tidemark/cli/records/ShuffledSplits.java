@@ -1,9 +1,10 @@
 package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ApiFactory;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpApi;
 import io.tidemark.api.http.RequestHead;
@@ -72,8 +73,8 @@ final class ShuffledSplits {
         }
     }
 
-    ShuffledSplits(Tidemark tidemark, Clock clock, Random random) {
-        this.service = new HandlerDependencies(tidemark, "c", clock);
+    ShuffledSplits(TestProcess tidemark, Clock clock, Random random) {
+        this.service = TestDependencies.of(tidemark, "c", clock);
         this.api = ApiFactory.forServer(service);
         this.random = random;
     }

@@ -55,8 +55,8 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
                     end.minus(SubscriberInvoker.CALL_TIMEOUT).minus(MARGIN));
             Metrics metrics = new Metrics(invocation);
             SubscriberInvoker invoker = metrics.counting(service.delivery().invoker());
-            partition.ifPresent(id -> service.tidemark().subscriptions().deliver(id, invoker, lastCall, metrics::add));
-            queue.ifPresent(name -> service.tidemark()
+            partition.ifPresent(id -> service.consumers().subscriptions().deliver(id, invoker, lastCall, metrics::add));
+            queue.ifPresent(name -> service.consumers()
                     .queueFunctions()
                     .deliver(name, new QueueFunctionService.Host(invoker, threads, lastCall, metrics::add)));
             return Map.of("records", invocation.count(InvocationMetric.RECORDS));

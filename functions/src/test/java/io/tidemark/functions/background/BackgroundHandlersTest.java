@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.invocation.InvocationRunner;
@@ -58,14 +59,14 @@ class BackgroundHandlersTest {
 
     private final ManualClock clock = ManualClock.atSystemTime();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final Tidemark tidemark = new Tidemark(
+    private final TestProcess tidemark = new TestProcess(
             store.objects(),
             store.items(),
             new RuntimeEnvironment(clock, new Random(3), clock::advance, Runnable::run));
     private final List<SubscriptionAndPartition> started = new ArrayList<>();
     private final List<DeliveredRecord> delivered = new ArrayList<>();
     private final List<String> metricLines = new ArrayList<>();
-    private final HandlerDependencies service = new HandlerDependencies(tidemark, "test", clock)
+    private final HandlerDependencies service = TestDependencies.of(tidemark, "test", clock)
             .with(new SubscriberInvocationConfig(
                     function -> Optional.empty(),
                     10,
@@ -195,7 +196,7 @@ class BackgroundHandlersTest {
         InvocationLogger logger =
                 new InvocationLogger(clock, new JsonLogFormatter(), new StoreUsageCounter(), metrics, metricLines::add);
         InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);
-        return new HandlerDependencies(tidemark, "test", clock, runner, Duration.ZERO)
+        return TestDependencies.of(tidemark, "test", clock, runner, Duration.ZERO)
                 .with(new SubscriberInvocationConfig(
                         any -> Optional.empty(), 10, (name, records) -> answer, lost -> {}, queue -> {}));
     }

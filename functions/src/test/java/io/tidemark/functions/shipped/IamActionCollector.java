@@ -4,8 +4,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -166,7 +167,7 @@ final class IamActionCollector {
     private void tables() {
         create("queried", TopicConfig.TABLE_ENABLE, "true");
         // The function "tables" stores the item of a new table. That function has its own check.
-        TableRegistry tables = service.tidemark().tables();
+        TableRegistry tables = service.operations().tables();
         StoredTable table = tables.jobs().get(0).table();
         tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("")));
         IamActionInterceptor.take();
@@ -528,7 +529,7 @@ final class IamActionCollector {
                 return processClock.instant();
             }
         };
-        return new HandlerDependencies(new Tidemark(stores.objects(), items, environment), "roles", clock)
+        return TestDependencies.of(new TestProcess(stores.objects(), items, environment), "roles", clock)
                 .with(new SubscriberInvocationConfig(
                         function -> Optional.empty(),
                         100,

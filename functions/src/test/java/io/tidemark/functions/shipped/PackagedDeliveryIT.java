@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -101,7 +101,7 @@ class PackagedDeliveryIT {
         try (AwsStores opened = AwsTestEndpoint.open(stores);
                 PackagedFunction wake = start(shipped, "wake", stores, endpoint);
                 PackagedFunction deliver = start(shipped, "deliver", stores, endpoint)) {
-            Tidemark log = new Tidemark(opened.objects(), opened.items(), ProductionRuntimeEnvironment.create());
+            TestProcess log = new TestProcess(opened.objects(), opened.items(), ProductionRuntimeEnvironment.create());
             Topic topic = topicWithJobs(log);
 
             assertThat(wake.invoke(changedHead(topic)).body()).isEqualTo("{\"started\":1}");
@@ -154,7 +154,7 @@ class PackagedDeliveryIT {
         }
     }
 
-    private static Topic topicWithJobs(Tidemark log) {
+    private static Topic topicWithJobs(TestProcess log) {
         Topic topic =
                 HttpErrorConverter.valueOf(log.topics().create(new NewTopic(ORDERS.value(), Optional.of(1), Map.of())));
         HttpErrorConverter.valueOf(log.queues().admin().create(QUEUE, Optional.empty(), List.of()));
@@ -205,7 +205,7 @@ class PackagedDeliveryIT {
 
     private static Topic subscribedTopicWithOneRecord(AwsSettings settings) {
         try (AwsStores stores = AwsTestEndpoint.open(settings)) {
-            Tidemark log = new Tidemark(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create());
+            TestProcess log = new TestProcess(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create());
             log.useFilters(EventFilter.compiler(new SchemaRegistry(log.registryStore()).lookup()));
             Topic topic = HttpErrorConverter.valueOf(
                     log.topics().create(new NewTopic(ORDERS.value(), Optional.of(1), Map.of())));

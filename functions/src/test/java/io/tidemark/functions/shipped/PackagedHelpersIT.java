@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -117,7 +117,7 @@ class PackagedHelpersIT {
 
     private static void makeAllPartitionsDue(AwsSettings settings) {
         try (AwsStores stores = AwsTestEndpoint.open(settings)) {
-            Tidemark log = new Tidemark(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create());
+            TestProcess log = new TestProcess(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create());
             Topic topic = HttpErrorConverter.valueOf(
                     log.topics().create(new NewTopic("orders", Optional.of(PARTITIONS), Map.of())));
             HttpErrorConverter.valueOf(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -31,7 +31,7 @@ class PackagedReadWidthIT {
     void restoredFunctionAsksOnceAndHasTheClassesForItInItsSnapshot() throws IOException {
         AwsSettings stores = AwsTestEndpoint.newStores();
         try (AwsStores opened = AwsTestEndpoint.open(stores)) {
-            Tidemark log = new Tidemark(opened.objects(), opened.items(), ProductionRuntimeEnvironment.create());
+            TestProcess log = new TestProcess(opened.objects(), opened.items(), ProductionRuntimeEnvironment.create());
             HttpErrorConverter.valueOf(log.topics().create(new NewTopic("orders", Optional.of(1), Map.of())));
         }
         AtomicInteger calls = new AtomicInteger();

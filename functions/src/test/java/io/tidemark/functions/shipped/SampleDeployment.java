@@ -3,10 +3,11 @@ package io.tidemark.functions.shipped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.search.EventFilter;
@@ -67,19 +68,19 @@ final class SampleDeployment implements AutoCloseable {
     private final AwsStores stores = AwsTestEndpoint.open(settings);
     private final TlsFront front = new TlsFront(settings.endpoint().orElseThrow(), /* hasLatency= */ true);
     private final LambdaApiHost api = new LambdaApiHost();
-    private final Tidemark log = logAt(Duration.ZERO);
+    private final TestProcess log = logAt(Duration.ZERO);
 
     /** What this log writes is due for maintenance at once. */
-    private final Tidemark earlier = logAt(Duration.ofDays(-2));
+    private final TestProcess earlier = logAt(Duration.ofDays(-2));
 
     SampleDeployment() {
-        HandlerDependencies service = new HandlerDependencies(log, "sample", Clock.systemUTC());
-        log.useFilters(EventFilter.compiler(service.schemas().lookup()));
-        RecordSchemas.connect(log, service.schemas(), service.clock());
+        HandlerDependencies service = TestDependencies.of(log, "sample", Clock.systemUTC());
+        log.use(RecordSchemas.plugins(
+                service.schemas(), EventFilter.compiler(service.schemas().lookup()), service.clock()));
         api.start(service);
     }
 
-    private Tidemark logAt(Duration offset) {
+    private TestProcess logAt(Duration offset) {
         RuntimeEnvironment real = ProductionRuntimeEnvironment.create();
         ItemStore items = new ForwardingItemStore(stores.items()) {
             @Override
@@ -87,7 +88,7 @@ final class SampleDeployment implements AutoCloseable {
                 return processClock.instant();
             }
         };
-        return new Tidemark(
+        return new TestProcess(
                 stores.objects(),
                 items,
                 new RuntimeEnvironment(

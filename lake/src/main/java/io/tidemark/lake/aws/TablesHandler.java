@@ -2,7 +2,7 @@ package io.tidemark.lake.aws;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
-import io.tidemark.Tidemark;
+import io.tidemark.TidemarkServices;
 import io.tidemark.api.AwsVariables;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.LayoutCheck;
@@ -73,7 +73,8 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
         this.stores = AwsStores.open(settings, environment.random());
         LayoutCheck.refuseNewerLayout(stores.items());
         this.catalog = new GlueTables(settings, database);
-        this.lake = new Lake(new Tidemark(stores.objects(), stores.items(), environment), catalog, clock);
+        this.lake =
+                new Lake(TidemarkServices.withDefaults(stores.objects(), stores.items(), environment), catalog, clock);
     }
 
     @Override

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.lake.aws.AwsCalls.Call;
@@ -89,7 +89,7 @@ final class TablesHandlerIT {
     @AutoClose
     private final TablesHandler function = newFunction();
 
-    private final Tidemark log = new Tidemark(
+    private final TestProcess log = new TestProcess(
             stores.objects(),
             stores.items(),
             new RuntimeEnvironment(Clock.systemUTC(), new SecureRandom(), time -> {}, Runnable::run));

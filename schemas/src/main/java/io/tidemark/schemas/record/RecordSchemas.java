@@ -1,7 +1,8 @@
 package io.tidemark.schemas.record;
 
-import io.tidemark.Tidemark;
+import io.tidemark.RecordPlugins;
 import io.tidemark.concurrent.LruCache;
+import io.tidemark.delivery.RecordFilter;
 import io.tidemark.record.ValueCheck;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.registry.subject.SubjectVersion;
@@ -39,10 +40,10 @@ public final class RecordSchemas {
         this.clock = clock;
     }
 
-    /** Lets a log use the schemas of a registry. Call this before its first request. */
-    public static void connect(Tidemark log, SchemaRegistry registry, Clock clock) {
+    /** Returns the plugins that validate and decode records with the schemas of a registry. */
+    public static RecordPlugins plugins(SchemaRegistry registry, RecordFilter.Compiler filters, Clock clock) {
         RecordSchemas schemas = new RecordSchemas(registry.lookup(), clock);
-        log.useSchemas(schemas::newCheck, () -> new RecordDecoder(registry.lookup())::decode);
+        return new RecordPlugins(schemas::newCheck, () -> new RecordDecoder(registry.lookup())::decode, filters);
     }
 
     ValueCheck newCheck(TopicName topic) {

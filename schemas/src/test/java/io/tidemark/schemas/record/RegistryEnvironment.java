@@ -1,8 +1,9 @@
 package io.tidemark.schemas.record;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.HeapShare;
+import io.tidemark.delivery.RecordFilter;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.registry.SchemaDefinition;
@@ -20,12 +21,12 @@ final class RegistryEnvironment {
 
     final TopicEnvironment log = TopicEnvironment.inMemory(1);
     final FaultInjector faults = new FaultInjector();
-    final Tidemark process = log.process(faults);
+    final TestProcess process = log.process(faults);
     final SchemaRegistry registry = new SchemaRegistry(process.registryStore());
     final SchemaRegistry other = new SchemaRegistry(log.process().registryStore());
 
     RegistryEnvironment() {
-        RecordSchemas.connect(process, registry, log.clock());
+        process.use(RecordSchemas.plugins(registry, RecordFilter.Compiler.NONE, log.clock()));
     }
 
     int register(String subject, SchemaType type, String schema) {

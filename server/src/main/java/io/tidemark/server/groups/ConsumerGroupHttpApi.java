@@ -2,7 +2,7 @@ package io.tidemark.server.groups;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
@@ -49,7 +49,7 @@ public final class ConsumerGroupHttpApi {
     private final String clusterId;
     private final RestResourcePathAndName cluster;
     private final Admin admin;
-    private final Tidemark tidemark;
+    private final Log log;
     private final ConsumerGroupStateReader groups;
     private final GroupLagReader lagReader;
 
@@ -58,13 +58,13 @@ public final class ConsumerGroupHttpApi {
      *
      * @param admin a Kafka admin client that is connected to this server
      */
-    public ConsumerGroupHttpApi(String clusterId, Admin admin, Tidemark tidemark) {
+    public ConsumerGroupHttpApi(String clusterId, Admin admin, Log log) {
         this.clusterId = clusterId;
         this.cluster = RestResourcePathAndName.cluster(clusterId);
         this.admin = admin;
-        this.tidemark = tidemark;
+        this.log = log;
         this.groups = new ConsumerGroupStateReader(admin);
-        this.lagReader = new GroupLagReader(admin, tidemark);
+        this.lagReader = new GroupLagReader(admin, log.topics(), log.readableRanges());
     }
 
     /** An operation that asks the group coordinator. */
@@ -131,7 +131,7 @@ public final class ConsumerGroupHttpApi {
 
     /** Lists the groups that have committed an offset in a topic, each with its lag there. */
     private ObjectNode listOfTopic(ApiRequest request) throws ExecutionException, InterruptedException {
-        HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
+        HttpErrorConverter.valueOf(log.topics().describe(request.topic()));
         List<String> visible = groups.ids().stream()
                 .filter(id -> request.permissions().allows(AclOperation.DESCRIBE, ResourceType.GROUP, id))
                 .toList();
@@ -175,7 +175,7 @@ public final class ConsumerGroupHttpApi {
         request.permissions().require(AclOperation.READ, ResourceType.TOPIC, reset.topic());
         Change change = Change.of("topic", reset.topic());
         reset.report().log(request, change);
-        Map<TopicPartition, Long> moved = reset.apply(admin, tidemark, id(request));
+        Map<TopicPartition, Long> moved = reset.apply(admin, log, id(request));
         reset.report()
                 .log(
                         request,

@@ -1,7 +1,7 @@
 package io.tidemark.server.groups;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.server.kafka.admin.MetadataApi;
 import io.tidemark.server.runtime.ServerEnvironment;
@@ -31,7 +31,7 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
     public GroupHttpApiAndLagMetric(
             String clusterId,
             Map<String, Object> clientConfigs,
-            Tidemark tidemark,
+            Log log,
             ServerEnvironment environment,
             PrometheusRegistry metrics) {
         Map<String, Object> configs = new HashMap<>(clientConfigs);
@@ -43,8 +43,8 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
                 "default.api.timeout.ms",
                 (int) TIMEOUT.toMillis()));
         this.admin = Admin.create(configs);
-        this.api = new ConsumerGroupHttpApi(clusterId, admin, tidemark);
-        LagMonitor lags = new LagMonitor(admin, tidemark, environment.clock(), metrics);
+        this.api = new ConsumerGroupHttpApi(clusterId, admin, log);
+        LagMonitor lags = new LagMonitor(admin, log, environment.clock(), metrics);
         this.timer = environment.newScheduler("group-lag", 1);
         timer.repeat(MEASURE, lags);
     }

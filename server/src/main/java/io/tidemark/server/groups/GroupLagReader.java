@@ -1,11 +1,12 @@
 package io.tidemark.server.groups;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.ReadableRange;
+import io.tidemark.log.ReadableRangeReader;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
@@ -37,7 +38,8 @@ final class GroupLagReader {
             .thenComparingInt(lag -> lag.partition().partition());
 
     private final Admin admin;
-    private final Tidemark tidemark;
+    private final TopicAdmin topicAdmin;
+    private final ReadableRangeReader readableRanges;
 
     /**
      * The lag of a group in one partition.
@@ -59,9 +61,10 @@ final class GroupLagReader {
 
     private record Position(String groupId, io.tidemark.topic.TopicPartition partition, long committed) {}
 
-    GroupLagReader(Admin admin, Tidemark tidemark) {
+    GroupLagReader(Admin admin, TopicAdmin topicAdmin, ReadableRangeReader readableRanges) {
         this.admin = admin;
-        this.tidemark = tidemark;
+        this.topicAdmin = topicAdmin;
+        this.readableRanges = readableRanges;
     }
 
     /** Returns the lag of one group in some topics. Fails if a part of it is unknown, because the sum would be wrong. */
@@ -93,7 +96,7 @@ final class GroupLagReader {
                 .distinct()
                 .toList();
         for (String name : names) {
-            ResultOrError<Topic> found = TopicName.parse(name).then(tidemark.topics()::describe);
+            ResultOrError<Topic> found = TopicName.parse(name).then(topicAdmin::describe);
             if (found instanceof ResultOrError.Failure<Topic> failed && isDeleted(failed.details())) {
                 continue;
             }
@@ -133,7 +136,7 @@ final class GroupLagReader {
     private Measurement measure(Collection<Position> positions, List<Throwable> failures) {
         Map<io.tidemark.topic.TopicPartition, Long> slowest = new HashMap<>();
         positions.forEach(position -> slowest.merge(position.partition(), position.committed(), Math::min));
-        Map<io.tidemark.topic.TopicPartition, ResultOrError<ReadableRange>> ranges = tidemark.readableRanges(slowest);
+        Map<io.tidemark.topic.TopicPartition, ResultOrError<ReadableRange>> ranges = readableRanges.read(slowest);
         for (ResultOrError<ReadableRange> range : ranges.values()) {
             if (range instanceof ResultOrError.Failure<ReadableRange> failed && !isDeleted(failed.details())) {
                 failures.add(Errors.forCode(failed.details().error().code())

@@ -1,7 +1,7 @@
 package io.tidemark.server.groups;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
@@ -15,8 +15,10 @@ import io.tidemark.delivery.SeekEffect;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
+import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,13 +92,13 @@ record GroupOffsetResetRequest(
     }
 
     /** Moves the committed offsets of the group, and returns the new offsets. Fails if the group has members. */
-    Map<TopicPartition, Long> apply(Admin admin, Tidemark tidemark, String groupId)
+    Map<TopicPartition, Long> apply(Admin admin, Log log, String groupId)
             throws ExecutionException, InterruptedException {
         TopicName name = HttpErrorConverter.valueOf(TopicName.parse(topic));
         Map<TopicPartition, Long> targets = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
         offsets.forEach((number, next) -> targets.put(new TopicPartition(topic, number), next));
         if (timestampMs.isPresent()) {
-            targets.putAll(offsetsAt(tidemark, name, partitions(admin), timestampMs.get()));
+            targets.putAll(offsetsAt(log.lookups(), name, partitions(admin), timestampMs.get()));
         }
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
         targets.forEach((each, next) -> committed.put(each, new OffsetAndMetadata(next)));
@@ -104,7 +106,7 @@ record GroupOffsetResetRequest(
                 .partitionsToOffsetAndMetadata()
                 .get();
         boolean isNew = before.keySet().stream().noneMatch(each -> each.topic().equals(topic));
-        if (report.approves(effects(tidemark, name, targets, before), isNew)) {
+        if (report.approves(effects(log.partitions(), name, targets, before), isNew)) {
             admin.alterConsumerGroupOffsets(groupId, committed).all().get();
         }
         return targets;
@@ -112,11 +114,12 @@ record GroupOffsetResetRequest(
 
     /** A partition without a commit counts as unread. */
     private List<SeekEffect> effects(
-            Tidemark tidemark,
+            PartitionOffsetsAndSizeReader partitions,
             TopicName name,
             Map<TopicPartition, Long> targets,
             Map<TopicPartition, OffsetAndMetadata> before) {
-        Iterator<ResultOrError<PartitionOffsetsAndSize>> logs = tidemark.status(targets.keySet().stream()
+        Iterator<ResultOrError<PartitionOffsetsAndSize>> logs = partitions
+                .status(targets.keySet().stream()
                         .map(each -> new io.tidemark.topic.TopicPartition(name, each.partition()))
                         .toList())
                 .iterator();
@@ -145,13 +148,13 @@ record GroupOffsetResetRequest(
 
     /** Returns the offset of the first record at or after the time, or the end of a partition that has none. */
     private static Map<TopicPartition, Long> offsetsAt(
-            Tidemark tidemark, TopicName name, List<TopicPartition> partitions, long timeMs) {
+            ListOffsetsService lookups, TopicName name, List<TopicPartition> partitions, long timeMs) {
         List<OffsetQuery> queries = partitions.stream()
                 .map(each -> new OffsetQuery(
                         new io.tidemark.topic.TopicPartition(name, each.partition()), timeMs, Optional.empty()))
                 .toList();
         List<ResultOrError<Long>> found =
-                tidemark.findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, queries));
+                lookups.findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, queries));
         Map<TopicPartition, Long> targets = new HashMap<>();
         for (int i = 0; i < partitions.size(); i++) {
             targets.put(partitions.get(i), valueOf(found.get(i)));

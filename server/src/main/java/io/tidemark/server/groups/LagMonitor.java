@@ -2,7 +2,7 @@ package io.tidemark.server.groups;
 
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
 import io.tidemark.server.groups.GroupLagReader.Lag;
 import io.tidemark.server.groups.GroupLagReader.Measurement;
 import java.time.Clock;
@@ -47,9 +47,9 @@ public final class LagMonitor implements Runnable {
     private record CommitProgress(long committed, Instant since, boolean isReported) {}
 
     /** Creates the monitor, and registers its lag metric in {@code registry}. */
-    public LagMonitor(Admin admin, Tidemark tidemark, Clock clock, PrometheusRegistry registry) {
+    public LagMonitor(Admin admin, Log log, Clock clock, PrometheusRegistry registry) {
         this.groups = new ConsumerGroupStateReader(admin);
-        this.lags = new GroupLagReader(admin, tidemark);
+        this.lags = new GroupLagReader(admin, log.topics(), log.readableRanges());
         this.clock = clock;
         GaugeWithCallback.builder()
                 .name("tidemark_consumer_group_lag")

@@ -3,10 +3,11 @@ package io.tidemark.server.kafka;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.Tidemark;
+import io.tidemark.TidemarkServices;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.concurrent.Scheduler;
 import io.tidemark.produce.AvoidableWrites;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.pacing.EarlyFlushCause;
@@ -53,7 +54,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Server for Kafka clients. Serves the log of a {@link Tidemark} object. */
+/** Server for Kafka clients. Serves the log of a process. */
 public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaServer.class);
     private static final Logger HEALTH = LoggerFactory.getLogger(HealthLog.NAME);
@@ -105,7 +106,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
 
     private KafkaServer(
             ServerSocketChannel socket,
-            Tidemark tidemark,
+            TidemarkServices services,
             ClusterMembership servers,
             BrokerSettings settings,
             NetworkLimits limits,
@@ -124,11 +125,11 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.servers = servers;
         this.workers = new WorkerPool(MAX_WORKERS, environment.threads("kafka-worker"));
         this.appenders = new WorkerPool(MAX_APPENDS, environment.threads("kafka-append"));
-        this.writer = tidemark.newIntervalWriter(environment.schedulerOn(appenders));
+        this.writer = services.log().intervalWriters().apply(Scheduler.on(environment.schedulerOn(appenders)));
         this.earlyClients = new EarlyClients(environment.clock());
         this.traffic = new TrafficMetrics(environment.clock());
         this.quotas = new ClientQuotas(
-                tidemark.quotas(),
+                services.operations().quotas(),
                 settings.isAlone(),
                 limits.heap().bytes(ServerPool.QUOTA_COUNTERS),
                 workers,
@@ -136,10 +137,26 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.timer = environment.newScheduler("kafka-timer", 1);
         timer.repeat(Duration.ofMinutes(1), this::reportStretch);
         this.groups = new EmbeddedGroupCoordinator(
-                tidemark, servers, settings, workers, timer, groupMemory, rules.map(AccessRules::plugin), environment);
+                services.log(),
+                services.consumers().groups(),
+                servers,
+                settings,
+                workers,
+                timer,
+                groupMemory,
+                rules.map(AccessRules::plugin),
+                environment);
         Executor budgeted = new CpuLimit(MAX_WORKERS / 4).on(workers);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
-                        tidemark, servers, settings, limits, groups, rules, budgeted, environment)
+                        services.log(),
+                        services.consumers(),
+                        servers,
+                        settings,
+                        limits,
+                        groups,
+                        rules,
+                        budgeted,
+                        environment)
                 .served(timer, writer, earlyClients, fetchMemory, groupMemory.members(), traffic, quotas);
         this.connections = new NetworkThread(
                 served,
@@ -160,18 +177,18 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
      */
     public static KafkaServer start(
             InetSocketAddress address,
-            Tidemark tidemark,
+            TidemarkServices services,
             String clusterId,
             BrokerSettings settings,
             ServerEnvironment environment)
             throws IOException {
-        return start(address, tidemark, clusterId, settings, Optional.empty(), environment);
+        return start(address, services, clusterId, settings, Optional.empty(), environment);
     }
 
     /** Opens the port and starts to serve. With {@code security}, clients must use TLS and log in. */
     public static KafkaServer start(
             InetSocketAddress address,
-            Tidemark tidemark,
+            TidemarkServices services,
             String clusterId,
             BrokerSettings settings,
             Optional<Security> security,
@@ -179,13 +196,13 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
             throws IOException {
         NetworkLimits limits =
                 NetworkLimits.of(ServerHeap.ofThisProcess(ServerHeap.Stores.DIRECTORY, security.isPresent()));
-        return start(address, tidemark, clusterId, settings, limits, security, environment);
+        return start(address, services, clusterId, settings, limits, security, environment);
     }
 
     /** Opens the port and starts to serve, within these limits. */
     public static KafkaServer start(
             InetSocketAddress asked,
-            Tidemark tidemark,
+            TidemarkServices services,
             String clusterId,
             BrokerSettings settings,
             NetworkLimits limits,
@@ -202,12 +219,12 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
             throw e;
         }
         ClusterMembership servers =
-                servers((InetSocketAddress) socket.getLocalAddress(), tidemark, clusterId, settings, tls, environment);
+                servers((InetSocketAddress) socket.getLocalAddress(), services, clusterId, settings, tls, environment);
         tls.ifPresent(port -> port.trust().trust(servers::identities));
         security.ifPresent(
                 secure -> servers.reportHealthOnlyIf(() -> !secure.certificate().hasExpired()));
         KafkaServer server = new KafkaServer(
-                socket, tidemark, servers, settings, limits, tls, security.map(Security::rules), environment);
+                socket, services, servers, settings, limits, tls, security.map(Security::rules), environment);
         // Clients come as soon as the server is listed, so all slow work is done before.
         try {
             servers.join();
@@ -221,7 +238,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
 
     private static ClusterMembership servers(
             InetSocketAddress local,
-            Tidemark tidemark,
+            TidemarkServices services,
             String clusterId,
             BrokerSettings settings,
             Optional<TlsPort> tls,
@@ -240,8 +257,9 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         if (settings.isAlone()) {
             return ClusterMembership.alone(self, start);
         }
-        ServerRegistry registry = tls.map(secure -> tidemark.servers().withIdentity(secure.trust()::identity))
-                .orElseGet(tidemark::servers);
+        ServerRegistry registry = tls.map(
+                        secure -> services.operations().servers().withIdentity(secure.trust()::identity))
+                .orElseGet(services.operations()::servers);
         return ClusterMembership.shared(
                 registry, self, start, () -> KafkaPortHealthCheck.answers(local, tls), environment);
     }

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Consumers;
+import io.tidemark.Log;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.invocation.Permissions;
 import io.tidemark.concurrent.MemoryBudget;
@@ -65,7 +66,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * @param rules the users and ACLs; empty if the server has no logins
  */
 record RequestHandlerRegistryFactory(
-        Tidemark tidemark,
+        Log log,
+        Consumers consumers,
         ClusterMembership servers,
         BrokerSettings settings,
         NetworkLimits limits,
@@ -90,13 +92,14 @@ record RequestHandlerRegistryFactory(
         RequestHandlerRegistry served =
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
         KafkaQuotas kafkaQuotas = new KafkaQuotas(quotas);
-        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, traffic, kafkaQuotas, environment);
+        FetchApi fetch = new FetchApi(log, workers, timer, fetchMemory, traffic, kafkaQuotas, environment);
         served.add(ApiKeys.API_VERSIONS, new ApiVersionsApi(served)::handle);
         served.add(
                 ApiKeys.PRODUCE,
-                new ProduceApi(tidemark, writer, earlyClients, traffic, servers::self, environment)::handle);
+                new ProduceApi(log.topics(), writer, earlyClients, traffic, servers::self, environment)::handle);
         served.add(ApiKeys.FETCH, fetch::handle);
-        ShareApi share = new ShareApi(tidemark, workers, fetchMemory, memberMemory, traffic, environment);
+        ShareApi share =
+                new ShareApi(log.topics(), consumers, workers, fetchMemory, memberMemory, traffic, environment);
         served.add(ApiKeys.SHARE_FETCH, share::fetch);
         served.add(ApiKeys.SHARE_ACKNOWLEDGE, share::acknowledge);
         served.onDisconnect(share::disconnected);
@@ -109,7 +112,7 @@ record RequestHandlerRegistryFactory(
         addAbsentFeatures(served);
         rules.ifPresentOrElse(present -> addUsersAndAcls(served, present), () -> addAbsentUsersAndAcls(served));
         addTransactions(served, writer);
-        new GroupRequestForwarder(groups, served, workers, environment).addAll(tidemark);
+        new GroupRequestForwarder(groups, served, workers, environment).addAll(log, consumers);
         new KafkaChangeLog(rules.isPresent(), environment.clock()).addTo(served);
         return served;
     }
@@ -126,15 +129,16 @@ record RequestHandlerRegistryFactory(
     }
 
     private void addRecords(RequestHandlerRegistry served) {
-        served.add(ApiKeys.LIST_OFFSETS, new ListOffsetsApi(tidemark, workers)::handle);
-        served.addBlocking(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochApi(tidemark)::answer);
-        served.addBlocking(ApiKeys.DELETE_RECORDS, new DeleteRecordsApi(tidemark)::answer);
-        served.addBlocking(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersApi(tidemark)::answer);
-        served.addBlocking(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsApi(tidemark, servers)::answer);
+        served.add(ApiKeys.LIST_OFFSETS, new ListOffsetsApi(log.lookups(), workers)::handle);
+        served.addBlocking(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochApi(log.partitions())::answer);
+        served.addBlocking(ApiKeys.DELETE_RECORDS, new DeleteRecordsApi(log.deletions())::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersApi(log.partitions())::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsApi(log.topics(), log.partitions(), servers)::answer);
     }
 
     private void addTopics(RequestHandlerRegistry served) {
-        TopicAdmin topics = tidemark.topics();
+        TopicAdmin topics = log.topics();
 
         served.addBlocking(ApiKeys.METADATA, new MetadataApi(topics, servers, settings)::answer);
         served.addBlocking(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsApi(topics, servers)::answer);
@@ -146,12 +150,12 @@ record RequestHandlerRegistryFactory(
     }
 
     private void addConfigs(RequestHandlerRegistry served) {
-        TopicAdmin topics = tidemark.topics();
+        TopicAdmin topics = log.topics();
         SecurityProtocol protocol = rules.isPresent() ? SecurityProtocol.SASL_SSL : SecurityProtocol.PLAINTEXT;
         BrokerConfigs configs =
                 new BrokerConfigs(servers::self, protocol, settings, limits, topics.defaults(), groups.settings());
-        DescribeConfigsApi describe = new DescribeConfigsApi(topics, tidemark.groups(), servers, configs);
-        AlterConfigsApi alter = new AlterConfigsApi(topics, tidemark.groups());
+        DescribeConfigsApi describe = new DescribeConfigsApi(topics, consumers.groups(), servers, configs);
+        AlterConfigsApi alter = new AlterConfigsApi(topics, consumers.groups());
         served.addBlocking(ApiKeys.DESCRIBE_CONFIGS, describe::answer);
         served.addBlocking(ApiKeys.LIST_CONFIG_RESOURCES, describe::list);
         served.addBlocking(ApiKeys.ALTER_CONFIGS, alter::replace);
@@ -159,10 +163,10 @@ record RequestHandlerRegistryFactory(
     }
 
     private void addCluster(RequestHandlerRegistry served) {
-        ReassignmentsApi reassignments = new ReassignmentsApi(tidemark.topics(), servers);
+        ReassignmentsApi reassignments = new ReassignmentsApi(log.topics(), servers);
         served.addBlocking(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, reassignments::answer);
         served.addBlocking(ApiKeys.LIST_PARTITION_REASSIGNMENTS, reassignments::list);
-        served.addBlocking(ApiKeys.ELECT_LEADERS, new ElectLeadersApi(tidemark.topics())::answer);
+        served.addBlocking(ApiKeys.ELECT_LEADERS, new ElectLeadersApi(log.topics())::answer);
         served.addBlocking(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumApi(servers, environment.clock())::answer);
     }
 
@@ -195,15 +199,19 @@ record RequestHandlerRegistryFactory(
     }
 
     private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer) {
-        served.addBlocking(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdApi(tidemark)::answer);
-        served.addTransactional(ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnApi(tidemark, writer)::answer);
+        served.addBlocking(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdApi(log.transactions())::answer);
+        served.addTransactional(
+                ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnApi(log.transactionPartitions(), writer)::answer);
         served.limit(ApiKeys.ADD_PARTITIONS_TO_TXN, AddPartitionsToTxnApi.MAX_VERSION);
         served.add(ApiKeys.END_TXN, new EndTxnApi(writer, workers)::handle);
         served.addTransactional(
-                ApiKeys.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnApi(tidemark, groups::partition)::answer);
-        served.addTransactional(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersApi(tidemark)::answer);
+                ApiKeys.ADD_OFFSETS_TO_TXN,
+                new AddOffsetsToTxnApi(log.internalTopicWriter(), groups::partition)::answer);
+        served.addTransactional(
+                ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersApi(log.partitions(), log.transactions())::answer);
         served.addBlocking(
-                ApiKeys.LIST_TRANSACTIONS, new ListTransactionsApi(tidemark, servers, environment.clock())::answer);
-        served.addBlocking(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsApi(tidemark)::answer);
+                ApiKeys.LIST_TRANSACTIONS,
+                new ListTransactionsApi(log.transactions(), servers, environment.clock())::answer);
+        served.addBlocking(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsApi(log.transactions())::answer);
     }
 }

@@ -3,9 +3,9 @@ package io.tidemark.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -27,8 +27,8 @@ class AwkwardEventStreamIT {
     @Test
     void streamThatMeetsAMissingObjectNamesItInAComment() throws Exception {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        server.start(new HandlerDependencies(tidemark, "test", Clock.systemUTC()));
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        server.start(TestDependencies.of(tidemark, "test", Clock.systemUTC()));
         AwkwardRecords.createTopic(tidemark, "t");
         AwkwardRecords.append(tidemark, "t", "first");
         AwkwardRecords.append(tidemark, "t", "x".repeat(100_000));
@@ -49,8 +49,8 @@ class AwkwardEventStreamIT {
     @Test
     void streamGoesOnAfterRecordsThatCannotBeSentAsJson() throws Exception {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        server.start(new HandlerDependencies(tidemark, "test", Clock.systemUTC()));
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        server.start(TestDependencies.of(tidemark, "test", Clock.systemUTC()));
         AwkwardRecords.createTopic(tidemark, "t");
         AwkwardRecords.append(tidemark, "t", "[1e9999999999]", AwkwardRecords.nested(97), "{\r\n\n\"a\":1}");
         URI records = server.url().resolve("/v3/clusters/test/topics/t/partitions/0/records?offset=0&limit=5");

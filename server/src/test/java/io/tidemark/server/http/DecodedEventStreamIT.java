@@ -3,8 +3,8 @@ package io.tidemark.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DecodedEventStreamIT {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector faults = new FaultInjector();
-    private final Tidemark tidemark = env.process(faults);
+    private final TestProcess tidemark = env.process(faults);
 
     @AutoClose
     private final ServerApiHost server = new ServerApiHost();
@@ -39,7 +39,7 @@ final class DecodedEventStreamIT {
     @ParameterizedTest
     @ValueSource(strings = {"partitions/0/records?offset=0", "records"})
     void streamOutlivesAFailingRegistryAndDecodesASchemaThatIsNewerThanItself(String path) throws Exception {
-        server.start(new HandlerDependencies(tidemark, "test", env.clock()));
+        server.start(TestDependencies.of(tidemark, "test", env.clock()));
         append(Bytes.wrap(new byte[] {0, 0, 0, 0, 1, 2}));
         HttpRequest request = HttpRequest.newBuilder(server.url().resolve("/v3/clusters/test/topics/orders/" + path))
                 .header("Accept", "text/event-stream")

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.simulation.MeteredReader;
 import io.tidemark.simulation.MeteredReader.Cost;
 import io.tidemark.simulation.TimedLog;
@@ -53,7 +53,7 @@ class EventStreamCostIT {
     /** Reads a stream to its end, and checks its events. */
     private Cost stream(TimedLog log, String query, long first, int limit) {
         MeteredReader reader = new MeteredReader(log);
-        server.start(new HandlerDependencies(reader.tidemark, "test", log.clock()));
+        server.start(TestDependencies.of(reader.tidemark, "test", log.clock()));
         reader.learnTheTopic();
         String target = "/v3/clusters/test/topics/timed/partitions/0/records?" + query + "&limit=" + limit;
         HttpRequest request = HttpRequest.newBuilder(server.url().resolve(target))

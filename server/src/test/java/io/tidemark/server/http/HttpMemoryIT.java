@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.api.suite.InMemoryApiClient;
@@ -46,8 +46,8 @@ class HttpMemoryIT {
     @BeforeEach
     void start() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        server.start(new HandlerDependencies(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        server.start(TestDependencies.of(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
         AwkwardRecords.createTopic(tidemark, "t");
         AwkwardRecords.append(tidemark, "t", "x".repeat(VALUE_BYTES));
     }

@@ -2,9 +2,9 @@ package io.tidemark.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.api.suite.InMemoryApiClient;
@@ -36,8 +36,8 @@ final class LongRequestsIT {
     @BeforeEach
     void start() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        server.start(new HandlerDependencies(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        server.start(TestDependencies.of(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
         AwkwardRecords.createTopic(tidemark, "t");
         List<CompletableFuture<ApiReply>> requests = Stream.generate(
                         () -> server.dispatcher().work(true, this::workForEver))

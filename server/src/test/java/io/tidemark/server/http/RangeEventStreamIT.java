@@ -2,9 +2,9 @@ package io.tidemark.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -32,12 +32,12 @@ class RangeEventStreamIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final Tidemark tidemark =
-            new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+    private final TestProcess tidemark =
+            new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
 
     @BeforeEach
     void appendThreeRecords() {
-        server.start(new HandlerDependencies(tidemark, "test", Clock.systemUTC()));
+        server.start(TestDependencies.of(tidemark, "test", Clock.systemUTC()));
         AwkwardRecords.createTopic(tidemark, "t");
         AwkwardRecords.append(tidemark, "t", "a", "b", "[\r\n\n1]");
     }

@@ -1,8 +1,9 @@
 package io.tidemark.server.http;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.suite.ApiHost;
 import io.tidemark.api.suite.InMemoryApiClient;
@@ -55,8 +56,8 @@ public final class ServerApiHost implements ApiHost {
     /** @param clock the clock of the routes */
     ServerApiHost started(Clock clock) {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        start(new HandlerDependencies(tidemark, InMemoryApiClient.CLUSTER, clock));
+        TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        start(TestDependencies.of(tidemark, InMemoryApiClient.CLUSTER, clock));
         return this;
     }
 

@@ -2,10 +2,10 @@ package io.tidemark.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.api.suite.InMemoryApiClient;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
@@ -55,7 +55,7 @@ final class SplitsBesideWritesIT {
     @Test
     void longWriteIsNotRefusedAndEachSplitIsAnswered() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark setup = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        TestProcess setup = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
         AwkwardRecords.createTopic(setup, "read");
         TestEnvironment.value(setup.topics().create(new NewTopic("t", Optional.of(3), Map.of())));
         ItemKey head = PartitionHead.key(TestEnvironment.value(setup.topics().describe(new TopicName("read")))
@@ -74,8 +74,8 @@ final class SplitsBesideWritesIT {
                 return super.get(key);
             }
         };
-        Tidemark tidemark = new Tidemark(store.objects(), slow, ProductionRuntimeEnvironment.create());
-        server.start(new HandlerDependencies(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
+        TestProcess tidemark = new TestProcess(store.objects(), slow, ProductionRuntimeEnvironment.create());
+        server.start(TestDependencies.of(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
         List<CompletableFuture<HttpAnswer>> splits = Stream.generate(() -> CompletableFuture.supplyAsync(
                         () -> server.send(
                                 "GET",

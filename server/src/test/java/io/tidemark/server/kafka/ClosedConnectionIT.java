@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.TransactionItem;
@@ -47,7 +47,7 @@ final class ClosedConnectionIT {
 
     private final FaultInjector store = new FaultInjector();
     private final TestServer server = new TestServer(NetworkLimits.DEFAULT, store);
-    private final Tidemark otherProcess = server.process();
+    private final TestProcess otherProcess = server.process();
     private final ProducerEpoch producer =
             value(otherProcess.initProducer(InitProducerIdParameters.begin(Optional.of(NAME), Duration.ofMinutes(10))));
     private final OlderClientRequests requests = new OlderClientRequests(NAME, producer);

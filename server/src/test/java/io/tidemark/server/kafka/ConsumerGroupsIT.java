@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.store.ConditionWaiter;
 import java.time.Duration;
@@ -129,7 +129,7 @@ final class ConsumerGroupsIT {
             assertThatThrownBy(() -> consumer.committed(Set.of(INPUT), Duration.ofMillis(500)))
                     .isInstanceOf(TimeoutException.class);
         }
-        Tidemark process = server.process();
+        TestProcess process = server.process();
         ConditionWaiter.holds("the transaction was aborted", () -> {
             process.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)));
             return process.describeTransaction("dead").toString().contains("CompleteAbort");

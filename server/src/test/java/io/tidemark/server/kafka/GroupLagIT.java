@@ -42,7 +42,7 @@ final class GroupLagIT {
             consumer.assign(List.of(partition));
             consumer.commitSync(Map.of(partition, new OffsetAndMetadata(2)));
 
-            new LagMonitor(admin, server.process(), Clock.systemUTC(), registry).run();
+            new LagMonitor(admin, server.process().log(), Clock.systemUTC(), registry).run();
         }
 
         GaugeSnapshot lag =
@@ -73,7 +73,7 @@ final class GroupLagIT {
             commit(admin, "stuck", 2);
             commit(admin, "slow", 2);
             commit(admin, "done", 5);
-            LagMonitor monitor = new LagMonitor(admin, server.process(), clock, new PrometheusRegistry());
+            LagMonitor monitor = new LagMonitor(admin, server.process().log(), clock, new PrometheusRegistry());
             monitor.run();
             clock.advance(Duration.ofMinutes(4));
             monitor.run();
@@ -111,7 +111,7 @@ final class GroupLagIT {
                     .all()
                     .get();
 
-            new LagMonitor(admin, server.process(), Clock.systemUTC(), registry).run();
+            new LagMonitor(admin, server.process().log(), Clock.systemUTC(), registry).run();
         }
 
         assertThat(lags(registry)).isEqualTo(Map.of("early 0", 2.0, "done 0", 0.0));
@@ -137,7 +137,7 @@ final class GroupLagIT {
                         .get();
             }
 
-            new LagMonitor(admin, server.process(calls), Clock.systemUTC(), registry).run();
+            new LagMonitor(admin, server.process(calls).log(), Clock.systemUTC(), registry).run();
         }
 
         assertThat(lags(registry).keySet()).hasSize(groups).allMatch(key -> key.endsWith(" 0"));

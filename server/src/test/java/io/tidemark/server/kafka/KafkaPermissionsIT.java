@@ -442,7 +442,7 @@ final class KafkaPermissionsIT {
         try (Security security = Security.start(options, new AccessStore(env.items(calls)), shifted);
                 KafkaServer second = KafkaServer.start(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        env.process(),
+                        env.process().services(),
                         "cluster",
                         new BrokerSettings(false, Duration.ofMinutes(1), Map.of(), true, Optional.empty()),
                         Optional.of(security),

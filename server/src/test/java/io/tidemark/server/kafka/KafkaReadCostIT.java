@@ -50,7 +50,8 @@ final class KafkaReadCostIT {
     private MeteredReader start(TimedLog log) throws IOException {
         MeteredReader reader = new MeteredReader(log);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        server = KafkaServer.start(address, reader.tidemark, "test", WITHOUT_GROUPS, SystemEnvironment.create());
+        server = KafkaServer.start(
+                address, reader.tidemark.services(), "test", WITHOUT_GROUPS, SystemEnvironment.create());
         return reader;
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka;
 
-import io.tidemark.Tidemark;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.TestProcess;
+import io.tidemark.api.TestDependencies;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.Security;
@@ -29,7 +29,7 @@ import java.util.Optional;
 final class SecurePorts implements AutoCloseable {
     final VirtualEnvironment time = new VirtualEnvironment();
     private final TestServer stores = new TestServer();
-    final Tidemark process = stores.process();
+    final TestProcess process = stores.process();
     final TestCertificates authority;
     final KafkaServer kafka;
     final SecureHttpClient http;
@@ -54,13 +54,13 @@ final class SecurePorts implements AutoCloseable {
         ServerEnvironment system = SystemEnvironment.create();
         kafka = KafkaServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                process,
+                process.services(),
                 TestServer.CLUSTER_ID,
                 MultiServerGroupsIT.SHARED,
                 Optional.of(security),
                 system);
         HttpRequestDispatcher requests = new HttpRequestDispatcher(
-                new HandlerDependencies(process, "local", system.clock()),
+                TestDependencies.of(process, "local", system.clock()),
                 List.of(),
                 ServerHeap.ofThisProcess(ServerHeap.Stores.DIRECTORY, true),
                 system);

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.maintenance.CapturedLogMessages;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.SystemEnvironment;
@@ -73,13 +73,13 @@ class SecureServersIT {
         static Running start(Path directory) throws IOException, SecurityOptionException {
             TestCertificates certificates = new TestCertificates(directory);
             TestCertificates.Issued files = certificates.issue("server", TestCertificates.THIS_MACHINE);
-            Tidemark process = stores.process();
+            TestProcess process = stores.process();
             SecurityOptions options = new SecurityOptions(
                     files.certificate(), files.key(), Optional.empty(), Optional.of(passwordOf(ADMIN)));
             Security security = Security.start(options, stores.access(), SystemEnvironment.create());
             KafkaServer server = KafkaServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    process,
+                    process.services(),
                     TestServer.CLUSTER_ID,
                     MultiServerGroupsIT.SHARED,
                     LITTLE_MEMORY,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
@@ -84,7 +84,7 @@ final class StartWithManyOffsetCommitsIT {
     }
 
     /** Writes {@link #COMMITS} offset commits of one group, each with its own append. */
-    private static void fill(Tidemark process) {
+    private static void fill(TestProcess process) {
         String leaderToken = "0/none/0";
         assertThat(process.topics().create(new NewTopic("orders", Optional.of(1), Map.of())))
                 .isInstanceOf(ResultOrError.Success.class);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.Nightly;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.server.SystemEnvironment;
@@ -250,10 +250,11 @@ final class StoreFaultsIT {
             this.security = Security.start(logins, new AccessStore(items), SystemEnvironment.create());
             this.kafka = KafkaServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    new Tidemark(
-                            new InterceptedObjectStore(store.objects(), faults),
-                            items,
-                            new RuntimeEnvironment(clock, new SecureRandom(), pause -> {}, threads)),
+                    new TestProcess(
+                                    new InterceptedObjectStore(store.objects(), faults),
+                                    items,
+                                    new RuntimeEnvironment(clock, new SecureRandom(), pause -> {}, threads))
+                            .services(),
                     TestServer.CLUSTER_ID,
                     SETTINGS,
                     Optional.of(security),

@@ -2,7 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.common.ResultOrError;
@@ -152,11 +152,17 @@ public final class TestServer implements AutoCloseable {
         this.server = start(0, process(interceptor), settings, limits);
     }
 
-    private static KafkaServer start(int port, Tidemark process, BrokerSettings settings, NetworkLimits limits) {
+    private static KafkaServer start(int port, TestProcess process, BrokerSettings settings, NetworkLimits limits) {
         try {
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
             return KafkaServer.start(
-                    address, process, CLUSTER_ID, settings, limits, Optional.empty(), SystemEnvironment.create());
+                    address,
+                    process.services(),
+                    CLUSTER_ID,
+                    settings,
+                    limits,
+                    Optional.empty(),
+                    SystemEnvironment.create());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -213,7 +219,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Simulates another Tidemark process, with the same store but its own caches. */
-    public Tidemark process() {
+    public TestProcess process() {
         return process(StoreInterceptor.NONE);
     }
 
@@ -226,7 +232,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Simulates a process whose clock is wrong by this time. */
-    Tidemark process(Duration clockError) {
+    TestProcess process(Duration clockError) {
         return process(StoreInterceptor.NONE, Clock.offset(Clock.systemUTC(), clockError));
     }
 
@@ -243,14 +249,14 @@ public final class TestServer implements AutoCloseable {
                 .sum();
     }
 
-    Tidemark process(StoreInterceptor interceptor) {
+    TestProcess process(StoreInterceptor interceptor) {
         return process(interceptor, Clock.systemUTC());
     }
 
-    private Tidemark process(StoreInterceptor interceptor, Clock clock) {
+    private TestProcess process(StoreInterceptor interceptor, Clock clock) {
         RuntimeEnvironment environment = new RuntimeEnvironment(
                 clock, new SecureRandom(), pause -> LockSupport.parkNanos(pause.toNanos()), threads);
-        return new Tidemark(
+        return new TestProcess(
                 new InterceptedObjectStore(store.objects(), interceptor),
                 new InterceptedItemStore(store.items(), interceptor),
                 environment,

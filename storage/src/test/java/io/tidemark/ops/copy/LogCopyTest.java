@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
@@ -121,8 +121,8 @@ final class LogCopyTest {
         };
     }
 
-    private Tidemark deployment(StoreInterceptor calls) {
-        return new Tidemark(target.objects(calls), table(calls), target.environment());
+    private TestProcess deployment(StoreInterceptor calls) {
+        return new TestProcess(target.objects(calls), table(calls), target.environment());
     }
 
     private LogCopy.Summary copy(StoreInterceptor reads, StoreInterceptor writes, int maxKeys) {
@@ -237,7 +237,7 @@ final class LogCopyTest {
             target = new SweepEnvironment(at);
             FaultInjector first = new FaultInjector().stopAt(at, FaultInjector.Stop.AFTER);
             assertThatThrownBy(() -> copy(first)).isInstanceOf(StoreUnavailableException.class);
-            Tidemark functions = deployment(StoreInterceptor.NONE);
+            TestProcess functions = deployment(StoreInterceptor.NONE);
             for (int day = 0; day < 3; day++) {
                 target.passes(DAY.multipliedBy(2));
                 functions.maintain(DUE);
@@ -443,7 +443,7 @@ final class LogCopyTest {
     @Test
     void topicThatALateRequestBringsBackStopsNoSweepAndCanBeDeletedAgain() {
         fill();
-        Tidemark functions = deployment(StoreInterceptor.NONE);
+        TestProcess functions = deployment(StoreInterceptor.NONE);
         FaultInjector suspended = new FaultInjector().beforeFirst(write(TopicItem.key(topic.name())), () -> {
             copy(StoreInterceptor.NONE);
             target.process().topics().delete(topic.name());
@@ -687,7 +687,8 @@ final class LogCopyTest {
     void topicWhoseDeletionHasStoppedHalfWayDoesNotArrive() {
         Topic deleted = source.create("deleted", 1);
         source.append(deleted, 0, LARGE);
-        Tidemark stopping = source.process(new FaultInjector().fail(call -> call.kind() == StoreCall.CallType.DELETE));
+        TestProcess stopping =
+                source.process(new FaultInjector().fail(call -> call.kind() == StoreCall.CallType.DELETE));
         assertThatThrownBy(() -> stopping.topics().delete(deleted.name()))
                 .isInstanceOf(StoreUnavailableException.class);
         assertThat(source.items().get(TopicItem.key(deleted.name()))).isPresent();
@@ -752,7 +753,7 @@ final class LogCopyTest {
         ReleasedSample sample = ReleasedSample.ofRelease("0.6.0", directory);
         try (EmbeddedStore stored = EmbeddedStore.open(sample.data())) {
             SubscriptionService subscriptions =
-                    new Tidemark(stored.objects(), stored.items(), source.environment()).subscriptions();
+                    new TestProcess(stored.objects(), stored.items(), source.environment()).subscriptions();
             Subscription first = subscriptions.listAll(name -> true).get(0);
             subscriptions.seekToTime(first.topic(), first.name().value(), 0);
             TestEnvironment.value(
@@ -766,7 +767,7 @@ final class LogCopyTest {
             Map<ItemKey, Item> undisturbed = logOf(target);
             target = new SweepEnvironment(3);
             target.clock().setMillis(sample.clock().millis());
-            Tidemark functions = deployment(StoreInterceptor.NONE);
+            TestProcess functions = deployment(StoreInterceptor.NONE);
             functions.maintain(DUE);
             List<Object> started = new ArrayList<>();
 
@@ -844,7 +845,7 @@ final class LogCopyTest {
     @Test
     @Exhaustive
     void tenTimesTheDataTakesAtMostTwelveTimesTheRequests() {
-        Tidemark writer = source.process();
+        TestProcess writer = source.process();
         ProduceRequest request = new ProduceRequest(
                 Optional.empty(),
                 IntStream.range(0, 2)

@@ -3,7 +3,7 @@ package io.tidemark.ops.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.log.IsolationLevel;
@@ -28,7 +28,7 @@ final class Layout3Content {
 
     private Layout3Content() {}
 
-    static void assertIsIn(Tidemark log, ItemStore items) {
+    static void assertIsIn(TestProcess log, ItemStore items) {
         AccessStore.Contents access = new AccessStore(items).load();
         assertThat(access.users()).containsOnlyKeys("admin", "shop");
         access.users().forEach((name, credential) -> assertHasPassword(credential, "password of " + name));
@@ -69,7 +69,7 @@ final class Layout3Content {
                         acl.pattern().name());
     }
 
-    private static void assertTableLacksTheLastRun(Tidemark log) {
+    private static void assertTableLacksTheLastRun(TestProcess log) {
         TableStatus table = log.tableAdmin().describe(VISITS).orElseThrow();
         assertThat(table.state()).isEqualTo(TableStatus.State.ACTIVE);
         assertThat(table.lag()).contains(3L);
@@ -80,7 +80,7 @@ final class Layout3Content {
     }
 
     /** The buckets begin and end inside runs, so a wrong smallest timestamp of a run changes a count. */
-    private static void assertRunsAreCounted(Tidemark log) {
+    private static void assertRunsAreCounted(TestProcess log) {
         RangeSelection times = new RangeSelection(
                 VISITS, Set.of(), Optional.of(1_100L), Optional.of(2_300L), IsolationLevel.READ_COMMITTED);
         assertThat(JavaApi.value(log.histogram(times, 4, RequestDeadline.NONE)).buckets())

@@ -2,7 +2,7 @@ package io.tidemark.ops.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
@@ -48,7 +48,7 @@ public final class MigratedSample {
         this.items = items;
         this.clock = sample.clock();
         this.environment = new RuntimeEnvironment(clock, new Random(27), pause -> {}, Runnable::run);
-        this.api = new JavaApi(new Tidemark(objects, items, environment));
+        this.api = new JavaApi(new TestProcess(objects, items, environment));
     }
 
     Migration migration() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnreadableItemException;
@@ -94,7 +94,7 @@ class MigrationTest {
         EmbeddedStore sample =
                 EmbeddedStore.openReadOnly(ReleasedSample.stopped(1, directory).data());
         FaultInjector beside = new FaultInjector().beforeEach((call, number) -> {
-            JavaApi api = new JavaApi(new Tidemark(sample.objects(), items, environment));
+            JavaApi api = new JavaApi(new TestProcess(sample.objects(), items, environment));
             Throwable failure = catchThrowable(() ->
                     assertThat(api.lookUp(SampleWriter.ORDERS, 0, -2, false)).contains(0L));
             if (failure != null) {

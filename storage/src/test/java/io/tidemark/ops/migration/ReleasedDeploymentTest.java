@@ -2,7 +2,7 @@ package io.tidemark.ops.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.LogSegment;
@@ -115,7 +115,7 @@ final class ReleasedDeploymentTest {
     @CsvSource({"copy-in-items, CONTENT, 0", "copy-in-topics, TOPICS, 1"})
     void unfinishedCopyStopsMaintenanceAndIsFinished(String name, UnfinishedCopy.Phase phase, int topics) {
         try (EmbeddedStore target = EmbeddedStore.open(directory.resolve(name))) {
-            Tidemark copied = new Tidemark(target.objects(), target.items(), environment);
+            TestProcess copied = new TestProcess(target.objects(), target.items(), environment);
             assertThat(target.items().get(UnfinishedCopy.KEY).map(UnfinishedCopy::decode))
                     .map(UnfinishedCopy::phase)
                     .contains(phase);
@@ -127,7 +127,7 @@ final class ReleasedDeploymentTest {
 
             assertThat(summary.objects()).as("the release has copied them").isZero();
             assertThat(summary.audit().findings()).isEmpty();
-            assertRecordsAreIn(new Tidemark(target.objects(), target.items(), environment));
+            assertRecordsAreIn(new TestProcess(target.objects(), target.items(), environment));
             try (EmbeddedStore next = EmbeddedStore.inMemory()) {
                 assertThat(copy(target, next).nextCommands())
                         .as("what the release's copy has paused")
@@ -146,13 +146,13 @@ final class ReleasedDeploymentTest {
                 .run(true);
     }
 
-    static void assertRecordsAreIn(Tidemark log) {
+    static void assertRecordsAreIn(TestProcess log) {
         assertThat(values(log, "joined"))
                 .containsExactly("0".repeat(5_000), "1".repeat(5_000), "2".repeat(5_000), "3".repeat(5_000));
         assertThat(values(log, "claimed")).containsExactly("0".repeat(5_000));
     }
 
-    private static List<String> values(Tidemark log, String topic) {
+    private static List<String> values(TestProcess log, String topic) {
         return new JavaApi(log)
                 .fetch(topic, 0, 0, false).batches().stream()
                         .flatMap(bytes -> StoredBatch.at(0, Bytes.wrap(bytes)).records().stream())
@@ -167,8 +167,8 @@ final class ReleasedDeploymentTest {
         return report;
     }
 
-    private Tidemark log() {
-        return new Tidemark(store.objects(), table(TABLE), environment);
+    private TestProcess log() {
+        return new TestProcess(store.objects(), table(TABLE), environment);
     }
 
     private List<String> keys(String prefix) {

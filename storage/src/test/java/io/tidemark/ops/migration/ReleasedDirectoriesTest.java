@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.PartitionHead;
@@ -192,7 +192,7 @@ class ReleasedDirectoriesTest {
             ManualClock later = sample.clock();
             later.advance(Duration.ofDays(3));
             RuntimeEnvironment environment = new RuntimeEnvironment(later, new Random(1), pause -> {}, Runnable::run);
-            Tidemark log = new Tidemark(store.objects(), store.items(), environment);
+            TestProcess log = new TestProcess(store.objects(), store.items(), environment);
 
             assertThat(log.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)))
                             .toString())

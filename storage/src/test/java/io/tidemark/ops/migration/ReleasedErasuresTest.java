@@ -2,7 +2,7 @@ package io.tidemark.ops.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.maintenance.MaintenanceRequest;
@@ -33,13 +33,13 @@ final class ReleasedErasuresTest {
     private final EmbeddedStore store;
 
     private final ManualClock clock;
-    private final Tidemark log;
+    private final TestProcess log;
 
     ReleasedErasuresTest(@TempDir Path directory) throws IOException {
         ReleasedSample.ofRelease("0.10.0", directory);
         store = EmbeddedStore.open(directory.resolve("erasures"));
         clock = new ManualClock(Long.parseLong(Files.readString(directory.resolve("erasures-time.txt"))));
-        log = new Tidemark(
+        log = new TestProcess(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new Random(10), pause -> {}, Runnable::run));

@@ -3,7 +3,7 @@ package io.tidemark.ops.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.BatchReferencePage;
@@ -62,7 +62,7 @@ class ReleasedJoinsAndKeysTest {
         ReleasedSample sample = ReleasedSample.killed(5, directory);
         store = EmbeddedStore.open(sample.data());
         clock = sample.clock();
-        api = new JavaApi(new Tidemark(
+        api = new JavaApi(new TestProcess(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new Random(8), pause -> {}, Runnable::run)));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
@@ -124,7 +124,7 @@ class ReleasedRaiseTest {
         ReleasedSample sample = sample(release, directory);
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             ManualClock clock = sample.clock();
-            Tidemark log = new Tidemark(store.objects(), store.items(), environment(clock));
+            TestProcess log = new TestProcess(store.objects(), store.items(), environment(clock));
             List<StoredRecord> before = prices(log);
             Bytes key = before.get(0).key().orElseThrow();
 
@@ -147,7 +147,7 @@ class ReleasedRaiseTest {
         }
     }
 
-    private static List<StoredRecord> prices(Tidemark log) {
+    private static List<StoredRecord> prices(TestProcess log) {
         return new JavaApi(log)
                 .fetch(SampleWriter.PRICES, 0, 0, false).batches().stream()
                         .flatMap(bytes -> StoredBatch.at(0, Bytes.wrap(bytes)).records().stream())
@@ -183,7 +183,7 @@ class ReleasedRaiseTest {
     void layout1RefusesEachWriteAndIsNotRaised() throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(1, directory);
         try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
-            Tidemark log = new Tidemark(store.objects(), store.items(), environment(sample.clock()));
+            TestProcess log = new TestProcess(store.objects(), store.items(), environment(sample.clock()));
 
             assertThatThrownBy(() -> log.topics().create(new NewTopic("new", Optional.empty(), Map.of())))
                     .hasMessageContaining("run `tidemark migrate`");

@@ -2,7 +2,7 @@ package io.tidemark.ops.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
@@ -30,14 +30,14 @@ final class ReleasedRestoreTest {
 
     private final ItemStore table;
     private final ManualClock clock;
-    private final Tidemark log;
+    private final TestProcess log;
 
     ReleasedRestoreTest(@TempDir Path directory) throws IOException {
         ReleasedSample.ofRelease("0.11.0", directory);
         store = EmbeddedStore.open(directory.resolve("restored"));
         table = ReleasedDeploymentTest.asTable(store.items(), "orders-restored");
         clock = new ManualClock(Long.parseLong(Files.readString(directory.resolve("deployment-time.txt"))));
-        log = new Tidemark(
+        log = new TestProcess(
                 store.objects(), table, new RuntimeEnvironment(clock, new Random(11), pause -> {}, Runnable::run));
     }
 

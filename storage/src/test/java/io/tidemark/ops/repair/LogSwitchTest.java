@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
@@ -126,7 +126,7 @@ final class LogSwitchTest {
 
     @Test
     void oldTableRefusesARunningProcessAndSaysWhy() {
-        Tidemark forgotten = live.process();
+        TestProcess forgotten = live.process();
         ProducerEpoch producer = begin(forgotten, "t");
         value(write(forgotten, Optional.of(producer), 0));
         AccessStore users = new AccessStore(live.env.items());
@@ -153,7 +153,7 @@ final class LogSwitchTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void oldTableRefusesTheAcknowledgementOfAQueue(boolean isKafkas) {
-        Tidemark forgotten = live.process();
+        TestProcess forgotten = live.process();
         value(forgotten.queues().admin().create(QUEUE, Optional.of(0L), List.of()));
         RecordLock lock =
                 value(exchange(forgotten, List.of(), 1)).ranges().get(0).lock();
@@ -174,7 +174,7 @@ final class LogSwitchTest {
         value(live.process().queues().admin().create(QUEUE, Optional.of(0L), List.of()));
         RestorableLog restored = switchAfterThreeRecords(true);
         restored.append(10, "k1", "k2", "k3");
-        Tidemark log = restored.process();
+        TestProcess log = restored.process();
         List<Long> held = new ArrayList<>();
 
         for (int request = 0; request < 3; request++) {
@@ -194,7 +194,7 @@ final class LogSwitchTest {
     }
 
     /** Acknowledges and receives as Kafka's share consumer does. */
-    private ResultOrError<BatchDelivery> exchange(Tidemark log, List<Acknowledgement> acknowledgements, int wanted) {
+    private ResultOrError<BatchDelivery> exchange(TestProcess log, List<Acknowledgement> acknowledgements, int wanted) {
         Optional<BatchDemand> demand = Optional.of(wanted)
                 .filter(some -> some > 0)
                 .map(some -> new BatchDemand(some, 1 << 20, false, ByteBuffer::allocate));
@@ -521,7 +521,7 @@ final class LogSwitchTest {
         QueueName queue = new QueueName(ORDERS.topic(), new GroupId("g"));
         value(live.process().queues().admin().create(queue, Optional.of(0L), List.of()));
         RestorableLog restored = switchAfterThreeRecords(true);
-        Tidemark log = restored.process();
+        TestProcess log = restored.process();
 
         assertThat(value(requireNonNull(log.readableRanges(Map.of(ORDERS, 0L)).get(ORDERS)))
                         .endOfRecords())
@@ -552,7 +552,7 @@ final class LogSwitchTest {
     void keyIndexLeavesOutAJump() {
         RestorableLog restored = switchAfterThreeRecords(true);
         restored.append(RestorableLog.LARGE, "k1", "k2");
-        Tidemark log = restored.process();
+        TestProcess log = restored.process();
         Topic topic = value(log.topics().describe(ORDERS.topic()));
 
         assertThat(log.keyIndexes().read(topic, List.of(ORDERS)))
@@ -597,12 +597,12 @@ final class LogSwitchTest {
                 .producerId();
     }
 
-    private static ProducerEpoch begin(Tidemark process, String id) {
+    private static ProducerEpoch begin(TestProcess process, String id) {
         return value(process.initProducer(InitProducerIdParameters.begin(Optional.of(id), Duration.ofMinutes(15))));
     }
 
     private static ResultOrError<BatchAppendResult> write(
-            Tidemark process, Optional<ProducerEpoch> transaction, int sequence) {
+            TestProcess process, Optional<ProducerEpoch> transaction, int sequence) {
         return process.produce(new ProduceRequest(
                         transaction.map(any -> "t"), List.of(new PartitionBatch(ORDERS, batch(transaction, sequence)))))
                 .get(0);

@@ -2,7 +2,7 @@ package io.tidemark.ops.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -138,12 +138,12 @@ final class RestorableLog {
         };
     }
 
-    Tidemark process() {
+    TestProcess process() {
         return process(StoreInterceptor.NONE);
     }
 
-    Tidemark process(StoreInterceptor calls) {
-        return new Tidemark(bucket(calls), table(calls), environment());
+    TestProcess process(StoreInterceptor calls) {
+        return new TestProcess(bucket(calls), table(calls), environment());
     }
 
     LogRepair repairer(Optional<RestorableLog> old, StoreInterceptor calls) {
@@ -207,7 +207,7 @@ final class RestorableLog {
     }
 
     /** Returns the offset of a new record, if the process acknowledges it. */
-    Optional<Long> tryAppend(Tidemark process) {
+    Optional<Long> tryAppend(TestProcess process) {
         Bytes batch =
                 BatchWriter.write(List.of(record("k1", 10)), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
         return Optional.of(TestEnvironment.produce(process, ORDERS, batch))
@@ -227,6 +227,7 @@ final class RestorableLog {
                 new TopicAndPartitionFinder(topics()),
                 tails(),
                 TransactionWritingProcess.ALLOW_ALL,
+                BatchProduceService.NO_REGISTRY,
                 environment());
         offsets.add(remember(
                 batch,
@@ -335,7 +336,7 @@ final class RestorableLog {
     /** Returns what a Kafka consumer reads. Its fetches are small, so that it crosses each gap between two of them. */
     List<StoredRecord> fetchAll(IsolationLevel isolation, int fetchBytes) {
         List<StoredRecord> records = new ArrayList<>();
-        Tidemark reader = process();
+        TestProcess reader = process();
         long end = isolation == IsolationLevel.READ_COMMITTED
                 ? head().lastStableOffset()
                 : head().offsets().high();
@@ -376,7 +377,7 @@ final class RestorableLog {
                 false,
                 false,
                 key.map(RecordFilter::ofKey));
-        Tidemark reader = process();
+        TestProcess reader = process();
         List<StoredRecord> records = new ArrayList<>();
         Optional<String> token = Optional.empty();
         do {
@@ -422,7 +423,7 @@ final class RestorableLog {
 
     /** A lookup can also find a marker. */
     private void assertLookupsEqualAScan() {
-        Tidemark reader = process();
+        TestProcess reader = process();
         NavigableMap<Long, Long> times = new TreeMap<>();
         for (long next = low(); next < head().offsets().high(); ) {
             FetchedBatches fetched = (FetchedBatches)

@@ -3,7 +3,7 @@ package io.tidemark.ops.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
@@ -185,7 +185,7 @@ final class RestoreSimulationTest {
     private static final class StaleClients {
         private final RestorableLog old;
         private final Random random;
-        private final Tidemark process;
+        private final TestProcess process;
         private final Set<Long> positions = new HashSet<>();
 
         StaleClients(RestorableLog old, Random random) {

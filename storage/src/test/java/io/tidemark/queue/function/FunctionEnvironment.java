@@ -2,7 +2,7 @@ package io.tidemark.queue.function;
 
 import static io.tidemark.simulation.TestEnvironment.value;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
@@ -66,7 +66,7 @@ final class FunctionEnvironment {
     /** The store calls of {@code deliver} go through this. */
     final FaultInjector faults = new FaultInjector();
 
-    final Tidemark deliver;
+    final TestProcess deliver;
     final QueueFunctionService functions;
     final List<Invocation> calls = new ArrayList<>();
     /** How long each run has taken. */
@@ -111,9 +111,9 @@ final class FunctionEnvironment {
                         () -> log.items().getAllEventuallyConsistent(keys));
             }
         };
-        this.deliver = new Tidemark(
+        this.deliver = new TestProcess(
                 log.objects(faults), faulty, new RuntimeEnvironment(log.clock(), new Random(12), time, Runnable::run));
-        this.functions = new Tidemark(log.objects(), log.items(), log.environment()).queueFunctions();
+        this.functions = new TestProcess(log.objects(), log.items(), log.environment()).queueFunctions();
         createQueue(QUEUE);
         time.schedule(Duration.ofMinutes(1), this::everyMinute);
     }

@@ -292,7 +292,7 @@ final class FunctionRunTest {
     @Test
     @Exhaustive
     void largeRecordsGetSmallerBatchesAndLeaveRoomInThePool() {
-        var pool = env.deliver.memoryPools().stream()
+        var pool = env.deliver.services().memoryPools().stream()
                 .filter(each -> each.name().equals("delivered_records"))
                 .findAny()
                 .orElseThrow();

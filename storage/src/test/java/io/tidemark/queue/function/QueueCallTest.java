@@ -224,11 +224,7 @@ final class QueueCallTest {
     @Test
     void recordsThatOutgrowTheEventWhenDecodedGoBackWithoutADelivery() {
         var json = new DeliveredRecord.Json("AVRO", 1, Bytes.wrap(new byte[2_000_000]));
-        env.deliver.useSchemas(
-                topic -> {
-                    throw new AssertionError();
-                },
-                () -> record -> record.withJson(Optional.empty(), Optional.of(json)));
+        env.deliver.useDecoders(() -> record -> record.withJson(Optional.empty(), Optional.of(json)));
         env.append(0, "a", "b", "c");
         value(env.functions.put(QUEUE, new Settings("function", 1, 10, true), 100));
 
@@ -241,16 +237,12 @@ final class QueueCallTest {
 
     @Test
     void longOutageOfTheSchemasNeitherLengthensThePauseNorShrinksTheCalls() {
-        env.deliver.useSchemas(
-                topic -> {
-                    throw new AssertionError();
-                },
-                () -> record -> {
-                    if (env.time.elapsed().toSeconds() < 20) {
-                        throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "away");
-                    }
-                    return record;
-                });
+        env.deliver.useDecoders(() -> record -> {
+            if (env.time.elapsed().toSeconds() < 20) {
+                throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "away");
+            }
+            return record;
+        });
         env.append(0, "a", "b", "c", "d");
         value(env.functions.put(QUEUE, new Settings("function", 2, 10, true), 100));
 
@@ -262,16 +254,12 @@ final class QueueCallTest {
 
     @Test
     void schemaThatCannotBeReadCostsNoDelivery() {
-        env.deliver.useSchemas(
-                topic -> {
-                    throw new AssertionError();
-                },
-                () -> record -> {
-                    if (env.time.elapsed().isZero()) {
-                        throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "away");
-                    }
-                    return record;
-                });
+        env.deliver.useDecoders(() -> record -> {
+            if (env.time.elapsed().isZero()) {
+                throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "away");
+            }
+            return record;
+        });
         env.append(0, "a");
         value(env.functions.put(QUEUE, new Settings("function", 1, 10, true), 100));
 

@@ -3,7 +3,7 @@ package io.tidemark.simulation.delivery;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
@@ -122,7 +122,7 @@ final class DeliverySimulation {
      * periodic check of subscriptions, which runs once a minute, starts these deliveries.
      */
     private void deliverTheRest() {
-        Tidemark process = env.process(
+        TestProcess process = env.process(
                 StoreInterceptor.NONE,
                 new RuntimeEnvironment(env.clock(), random(), env.clock()::advance, Runnable::run));
         process.useFilters(PrefixFilter::compile);
@@ -141,11 +141,11 @@ final class DeliverySimulation {
         }
     }
 
-    private static boolean isCaughtUp(Tidemark process) {
+    private static boolean isCaughtUp(TestProcess process) {
         return status(process).partitions().stream().allMatch(partition -> partition.lag() == 0);
     }
 
-    private static SubscriptionStatus status(Tidemark process) {
+    private static SubscriptionStatus status(TestProcess process) {
         return value(process.subscriptions().describe(TopicEnvironment.TOPIC, NAME));
     }
 

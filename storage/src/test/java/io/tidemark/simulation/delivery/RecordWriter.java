@@ -1,6 +1,6 @@
 package io.tidemark.simulation.delivery;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.PartitionBatch;
@@ -37,7 +37,7 @@ record RecordWriter(SimulatedProcess process, Random random, String name) implem
         }
     }
 
-    private boolean writeInTransaction(Tidemark log, int partition, String value) {
+    private boolean writeInTransaction(TestProcess log, int partition, String value) {
         ResultOrError<ProducerEpoch> started =
                 log.initProducer(InitProducerIdParameters.begin(Optional.of(name), Duration.ofMinutes(10)));
         if (!(started instanceof ResultOrError.Success<ProducerEpoch> success)) {

@@ -1,6 +1,6 @@
 package io.tidemark.simulation.delivery;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.simulation.PrefixFilter;
@@ -65,7 +65,7 @@ record SubscriptionUser(
         }
     }
 
-    private void repeat(Function<Tidemark, ResultOrError<?>> request) {
+    private void repeat(Function<TestProcess, ResultOrError<?>> request) {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             Optional<Boolean> answer = process.ask(log -> {
                 log.useFilters(PrefixFilter::compile);

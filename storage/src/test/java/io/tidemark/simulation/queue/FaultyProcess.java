@@ -2,7 +2,7 @@ package io.tidemark.simulation.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.simulation.StoreCall;
@@ -45,7 +45,7 @@ public final class FaultyProcess implements StoreInterceptor {
     private final int faultsOneIn;
     private final int lostWritesOneIn;
     private Clock clock = Clock.systemUTC();
-    private Tidemark log;
+    private TestProcess log;
     private boolean hasCrashed;
     private Optional<Troubles> troubles = Optional.empty();
     private Duration throttledUntil = Duration.ZERO;
@@ -70,7 +70,7 @@ public final class FaultyProcess implements StoreInterceptor {
         this.log = start();
     }
 
-    private Tidemark start() {
+    private TestProcess start() {
         int maxSkewMs = faultsOneIn == 0 ? 1 : MAX_SKEW_MS[random.nextInt(MAX_SKEW_MS.length)];
         clock = Clock.offset(env.clock(), Duration.ofMillis(random.nextInt(-maxSkewMs + 1, maxSkewMs)));
         ItemStore items = new ForwardingItemStore(env.items(this)) {
@@ -87,7 +87,7 @@ public final class FaultyProcess implements StoreInterceptor {
                         () -> env.items().getAllEventuallyConsistent(keys));
             }
         };
-        return new Tidemark(env.objects(this), items, new RuntimeEnvironment(clock, random, time, Runnable::run));
+        return new TestProcess(env.objects(this), items, new RuntimeEnvironment(clock, random, time, Runnable::run));
     }
 
     FaultyProcess in(Troubles shared) {
@@ -95,7 +95,7 @@ public final class FaultyProcess implements StoreInterceptor {
         return this;
     }
 
-    public Tidemark log() {
+    public TestProcess log() {
         return log;
     }
 
@@ -108,7 +108,7 @@ public final class FaultyProcess implements StoreInterceptor {
     }
 
     /** Returns the answer; empty if the process has crashed meanwhile. */
-    <T> Optional<ResultOrError<T>> ask(Function<Tidemark, ResultOrError<T>> request) {
+    <T> Optional<ResultOrError<T>> ask(Function<TestProcess, ResultOrError<T>> request) {
         ResultOrError<T> answer = request.apply(log);
         if (answer instanceof ResultOrError.Failure<T> failure) {
             assertThat(failure.details().error()).as("%s", failure).isIn(EXPECTED);
@@ -123,7 +123,7 @@ public final class FaultyProcess implements StoreInterceptor {
     }
 
     /** Returns the value of the answer; empty after an error or a crash. */
-    <T> Optional<T> tryToGet(Function<Tidemark, ResultOrError<T>> request) {
+    <T> Optional<T> tryToGet(Function<TestProcess, ResultOrError<T>> request) {
         return ask(request).filter(ResultOrError.Success.class::isInstance).map(TestEnvironment::value);
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.simulation.queue;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionHead;
@@ -63,7 +63,7 @@ record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyPro
         create();
     }
 
-    private void seek(long offset, Function<Tidemark, ResultOrError<QueueStatus>> request) {
+    private void seek(long offset, Function<TestProcess, ResultOrError<QueueStatus>> request) {
         simulation.model().seeking(Optional.of(offset));
         repeat(request);
         simulation.model().seeking(Optional.empty());
@@ -90,7 +90,7 @@ record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyPro
         }
     }
 
-    private <T> void repeat(Function<Tidemark, ResultOrError<T>> request) {
+    private <T> void repeat(Function<TestProcess, ResultOrError<T>> request) {
         while (process.tryToGet(request).isEmpty() && !simulation.isOver()) {
             simulation.pause(100);
         }

@@ -2,7 +2,7 @@ package io.tidemark.simulation.queue;
 
 import static io.tidemark.simulation.TestEnvironment.value;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -21,7 +21,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Appends records whose value tells a worker what to do. Some are in transactions, and some share their keys. */
-record QueueProducer(QueueSimulation simulation, TopicEnvironment env, Tidemark log, Random random) {
+record QueueProducer(QueueSimulation simulation, TopicEnvironment env, TestProcess log, Random random) {
     static final String ABORTED = "aborted";
     private static final Optional<String> TRANSACTIONAL_ID = Optional.of("producer");
 

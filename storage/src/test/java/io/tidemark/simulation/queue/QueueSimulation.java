@@ -2,7 +2,7 @@ package io.tidemark.simulation.queue;
 
 import static io.tidemark.simulation.TestEnvironment.value;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
@@ -242,7 +242,7 @@ public final class QueueSimulation {
 
     private List<StoredRecord> read(TopicPartition partition, long start) {
         List<StoredRecord> records = new ArrayList<>();
-        Tidemark log = env.process();
+        TestProcess log = env.process();
         long next = start;
         while (TestEnvironment.fetch(log, partition, next, 1 << 20, IsolationLevel.READ_UNCOMMITTED)
                         instanceof FetchedBatches fetched

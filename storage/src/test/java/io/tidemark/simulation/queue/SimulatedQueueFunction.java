@@ -2,7 +2,7 @@ package io.tidemark.simulation.queue;
 
 import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
@@ -129,7 +129,7 @@ final class SimulatedQueueFunction implements Runnable {
                         : random.nextInt(random.nextBoolean() ? 2_000 : 100_000));
         RequestDeadline deadline = new RequestDeadline(
                 process.clock().instant().plusMillis(endMs - simulation.nowMs()), () -> !simulation.isOver());
-        Tidemark log = process.log();
+        TestProcess log = process.log();
         try {
             log.queueFunctions()
                     .deliver(

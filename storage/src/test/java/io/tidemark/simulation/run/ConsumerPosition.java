@@ -2,7 +2,7 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class ConsumerPosition {
      *
      * @return the fetched batches; empty if the fetch failed or was out of range
      */
-    public Optional<FetchedBatches> fetch(BiFunction<Tidemark, Long, FetchResult> request) {
+    public Optional<FetchedBatches> fetch(BiFunction<TestProcess, Long, FetchResult> request) {
         Optional<FetchResult> answer = process.ask(log -> request.apply(log, next));
         if (answer.isEmpty() || answer.get() instanceof FetchResult.FailedFetch) {
             assertThat(process.wasFaulty()).as("%s", answer).isTrue();

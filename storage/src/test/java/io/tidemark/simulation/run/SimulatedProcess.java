@@ -1,6 +1,6 @@
 package io.tidemark.simulation.run;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.maintenance.MaintenanceRunner;
@@ -74,7 +74,7 @@ public final class SimulatedProcess {
     }
 
     /** Sends a request to the process, and returns the answer. Returns an empty result if the process crashed. */
-    public <T> Optional<T> ask(Function<Tidemark, T> operation) {
+    public <T> Optional<T> ask(Function<TestProcess, T> operation) {
         return run(running -> operation.apply(running.tidemark()));
     }
 
@@ -187,7 +187,7 @@ public final class SimulatedProcess {
     private record Running(
             ScheduledStoreAccess faults,
             RuntimeEnvironment environment,
-            Tidemark tidemark,
+            TestProcess tidemark,
             IntervalWriter writer,
             ClientDrivenScheduler background) {}
 
@@ -228,7 +228,7 @@ public final class SimulatedProcess {
             RuntimeEnvironment environment =
                     new RuntimeEnvironment(Clock.offset(env.clock(), skew), random, interceptor, executor());
             Duration interval = COMMIT_INTERVALS.get(random.nextInt(COMMIT_INTERVALS.size()));
-            Tidemark tidemark = new Tidemark(
+            TestProcess tidemark = new TestProcess(
                     env.objects(interceptor),
                     env.items(interceptor),
                     environment,

@@ -2,7 +2,7 @@ package io.tidemark.simulation.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.maintenance.MaintenanceReport;
@@ -177,7 +177,7 @@ final class TransactionSimulation {
      * and deleted all objects that no item refers to.
      */
     private void checkAtRest() {
-        Tidemark process = env.process(watched());
+        TestProcess process = env.process(watched());
         // A transaction can have a timeout of at most 15 minutes. So 16 minutes later, maintenance must abort all
         // transactions that are still open.
         env.clock().advance(Duration.ofMinutes(16));
@@ -206,7 +206,7 @@ final class TransactionSimulation {
         return new FaultInjector().afterEach(call -> model.observe());
     }
 
-    private void passDays(Tidemark process, int days) {
+    private void passDays(TestProcess process, int days) {
         for (int hours = 0; hours < 24 * days; hours += 8) {
             env.clock().advance(Duration.ofHours(8));
             maintain(process);
@@ -215,7 +215,7 @@ final class TransactionSimulation {
         }
     }
 
-    private void maintain(Tidemark process) {
+    private void maintain(TestProcess process) {
         MaintenanceReport report = process.maintain(MaintenanceRequest.due(MINUTE));
         assertThat(report.failed()).isEmpty();
         assertThat(report.skipped()).isEmpty();

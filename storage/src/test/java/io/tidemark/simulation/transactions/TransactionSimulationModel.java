@@ -2,7 +2,7 @@ package io.tidemark.simulation.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.log.FetchRequest;
@@ -106,7 +106,7 @@ final class TransactionSimulationModel {
     }
 
     private List<String> readCommitted(int partition, long from, long stable) {
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         List<String> records = new ArrayList<>();
         long next = from;
         while (next < stable) {

@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.produce.IntervalWriter;
@@ -61,7 +61,7 @@ final class ExpressionLimitsTest {
     void concurrentAppendsOfManyTransactionsStayWithinExpressionLimits() throws Exception {
         CheckedItemStore items = new CheckedItemStore();
         TopicEnvironment env = new TopicEnvironment(items, store.objects(), 1, new Random(3), Runnable::run);
-        Tidemark process = new Tidemark(
+        TestProcess process = new TestProcess(
                 store.objects(), items, new RuntimeEnvironment(env.clock(), new Random(5), time, Runnable::run));
         List<Runnable> producers = new ArrayList<>();
         for (int i = 0; i < PRODUCERS; i++) {
@@ -81,13 +81,13 @@ final class ExpressionLimitsTest {
     void sharedCommitMarkersStayWithinExpressionLimits() throws Exception {
         CheckedItemStore items = new CheckedItemStore();
         TopicEnvironment env = new TopicEnvironment(store.items(), store.objects(), 1, new Random(3), Runnable::run);
-        IntervalWriter writer = new Tidemark(
+        IntervalWriter writer = new TestProcess(
                         store.objects(),
                         items,
                         new RuntimeEnvironment(env.clock(), new Random(5), time, Runnable::run),
                         TidemarkSettings.DEFAULT.withCommitInterval(Duration.ofSeconds(1)))
                 .newIntervalWriter(time);
-        Tidemark other = env.process();
+        TestProcess other = env.process();
         List<Runnable> commits = new ArrayList<>();
         for (int i = 0; i < 80; i++) {
             String id = "producer-" + i;
@@ -109,7 +109,7 @@ final class ExpressionLimitsTest {
     void receiveWithTheMostLocksStaysWithinExpressionLimits() {
         TopicEnvironment env =
                 new TopicEnvironment(new CheckedItemStore(), store.objects(), 1, new Random(3), Runnable::run);
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         QueueName name = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
         value(process.queues().admin().create(name, Optional.empty(), List.of()));
         value(TopicEnvironment.produce(process, 0, RawBatchBuilder.plain("v", new long[100])));
@@ -140,7 +140,7 @@ final class ExpressionLimitsTest {
         assertThat(mostOperators).isBetween(MAX_OPERATORS / 4L, (long) MAX_OPERATORS);
     }
 
-    private static void beginTransaction(Tidemark process, String id, ProducerEpoch producer) {
+    private static void beginTransaction(TestProcess process, String id, ProducerEpoch producer) {
         PartitionBatch batch = new PartitionBatch(
                 TopicEnvironment.partition(0),
                 transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "v", 1));

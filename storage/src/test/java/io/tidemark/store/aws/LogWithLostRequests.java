@@ -2,7 +2,7 @@ package io.tidemark.store.aws;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
@@ -38,8 +38,8 @@ final class LogWithLostRequests {
     private static final int MAX_SIZE_BYTES = 1 << 20;
 
     private final TopicPartition partition;
-    private final Tidemark reliable;
-    private final Tidemark lossy;
+    private final TestProcess reliable;
+    private final TestProcess lossy;
 
     LogWithLostRequests(String topic, AwsStores reliable, AwsStores lossy, long seed) {
         this.partition = new TopicPartition(new TopicName(topic), 0);
@@ -106,8 +106,8 @@ final class LogWithLostRequests {
      * Creates a Tidemark instance that makes all its store calls on the caller's thread. So the same seed always gives
      * the same order of calls.
      */
-    private static Tidemark tidemark(AwsStores stores, long seed) {
-        return new Tidemark(
+    private static TestProcess tidemark(AwsStores stores, long seed) {
+        return new TestProcess(
                 stores.objects(),
                 stores.items(),
                 new RuntimeEnvironment(Clock.systemUTC(), new Random(seed), duration -> {}, Runnable::run));

@@ -4,7 +4,7 @@ import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemStore;
@@ -56,7 +56,7 @@ class RequestCostOnAwsIT {
                 1,
                 new Random(17),
                 Runnable::run);
-        Tidemark process = env.process();
+        TestProcess process = env.process();
         for (int i = 0; i < APPENDS; i++) {
             // every second batch is too large to be stored inline in DynamoDB, and goes to S3
             String text = "a".repeat(i % 2 == 0 ? 10 : 5_000);

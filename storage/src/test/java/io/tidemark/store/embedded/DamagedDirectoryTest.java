@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.log.FetchRequest;
@@ -176,7 +176,7 @@ class DamagedDirectoryTest {
         DirectoryContent.of(data).withFlippedBit(PACKED, 500, 0).writeTo(data);
         try (EmbeddedStore store = EmbeddedStore.open(data)) {
             Clock later = Clock.offset(clock, Duration.ofHours(25));
-            Tidemark log = new Tidemark(
+            TestProcess log = new TestProcess(
                     store.objects(),
                     store.items(),
                     new RuntimeEnvironment(later, new Random(1), pause -> {}, Runnable::run));
@@ -340,7 +340,7 @@ class DamagedDirectoryTest {
 
     /** Reads each record alone. It must be the acknowledged one, or fail with an error that contains this text. */
     private int failedReads(EmbeddedStore store, String text) {
-        Tidemark log = log(store);
+        TestProcess log = log(store);
         assertThat(new JavaApi(log).lookUp("t", 0, -1, false).get(0)).isEqualTo(RECORDS);
         int failed = 0;
         for (int offset = 0; offset < RECORDS; offset++) {
@@ -358,8 +358,8 @@ class DamagedDirectoryTest {
         return failed;
     }
 
-    private Tidemark log(EmbeddedStore store) {
-        return new Tidemark(
+    private TestProcess log(EmbeddedStore store) {
+        return new TestProcess(
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new Random(clock.millis()), pause -> {}, Runnable::run));

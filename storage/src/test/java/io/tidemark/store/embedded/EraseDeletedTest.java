@@ -3,7 +3,7 @@ package io.tidemark.store.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.cluster.cost.ItemsByCause;
@@ -81,7 +81,7 @@ final class EraseDeletedTest {
     @Test
     void deletedRecordsAreGoneAfterADayOfMaintenance() throws IOException {
         try (EmbeddedStore store = EmbeddedStore.open(root)) {
-            Tidemark log = process(store);
+            TestProcess log = process(store);
             log.maintain(DUE);
             TopicName topic = TestEnvironment.value(
                             log.topics().create(new NewTopic("people", Optional.of(1), Map.of())))
@@ -112,7 +112,7 @@ final class EraseDeletedTest {
     @Test
     void erasedHistoryLeavesEachFileWithinSevenDays() throws IOException {
         try (EmbeddedStore store = EmbeddedStore.open(root)) {
-            Tidemark log = process(store);
+            TestProcess log = process(store);
             Map<String, String> configs = Map.of("retention.ms", "-1", "tidemark.key.index", "true");
             TopicPartition partition = new TopicPartition(
                     TestEnvironment.value(log.topics().create(new NewTopic("people", Optional.of(1), configs)))
@@ -351,9 +351,9 @@ final class EraseDeletedTest {
                 .toList();
     }
 
-    private Tidemark process(EmbeddedStore store) {
+    private TestProcess process(EmbeddedStore store) {
         ItemStore metered = new StoreUsageCounter().metered(store.items());
-        return new Tidemark(
+        return new TestProcess(
                 store.objects(),
                 new ItemsByCause(cause -> metered),
                 new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
@@ -60,7 +60,7 @@ final class FullDiskTest {
     private Manifest manifest;
     private DiskObjectStore objects;
     private EmbeddedItemStore items;
-    private Tidemark log;
+    private TestProcess log;
 
     @BeforeEach
     void open() throws IOException {
@@ -87,7 +87,7 @@ final class FullDiskTest {
         files.startWriting(ItemFiles.FORMAT);
         objects.startWriting();
         items = EmbeddedItemStore.beside(objects, files);
-        log = new Tidemark(
+        log = new TestProcess(
                 objects,
                 items,
                 new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run),

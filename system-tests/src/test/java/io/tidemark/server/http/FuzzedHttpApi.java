@@ -3,6 +3,7 @@ package io.tidemark.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.TestProcess;
 import io.tidemark.api.ApiFactory;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.ApiReply;
@@ -15,6 +16,7 @@ import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.common.Bytes;
 import io.tidemark.fuzz.FuzzedParser;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.TestEnvironment;
 import java.time.Duration;
 import java.util.HashMap;
@@ -70,7 +72,9 @@ public final class FuzzedHttpApi implements FuzzedParser {
     public boolean parse(byte[] input) {
         TestEnvironment world = new TestEnvironment(1);
         world.create("orders", 1, Map.of());
-        HandlerDependencies service = new HandlerDependencies(world.process(), "local", world.clock());
+        TestProcess process = world.process();
+        HandlerDependencies service = new HandlerDependencies(
+                process.services(), new SchemaRegistry(process.registryStore()), "local", world.clock());
         HttpApi api = ApiFactory.forServer(service);
         answer(service, api, "POST " + TOPIC + "/records\n\n{" + VALUE + "}{" + VALUE + "}");
         String request = new String(input, UTF_8);

@@ -1,8 +1,9 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.RetriedErrors;
@@ -31,17 +32,20 @@ public final class DescribeLogDirsApi {
     private static final String DIRECTORY = "tidemark";
     private static final int PARTITION_BYTES = 80;
 
-    private final Tidemark tidemark;
+    private final TopicAdmin topicAdmin;
+    private final PartitionOffsetsAndSizeReader partitionStatus;
     private final ClusterMembership servers;
 
-    public DescribeLogDirsApi(Tidemark tidemark, ClusterMembership servers) {
+    public DescribeLogDirsApi(
+            TopicAdmin topicAdmin, PartitionOffsetsAndSizeReader partitionStatus, ClusterMembership servers) {
         this.servers = servers;
-        this.tidemark = tidemark;
+        this.topicAdmin = topicAdmin;
+        this.partitionStatus = partitionStatus;
     }
 
     public AbstractResponse answer(DescribeLogDirsRequest request, ClientRequestContext source) {
         DescribeLogDirsResult directory = new DescribeLogDirsResult().setLogDir(DIRECTORY);
-        for (Topic topic : source.responseSize().allTopics(tidemark.topics())) {
+        for (Topic topic : source.responseSize().allTopics(topicAdmin)) {
             List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                     .filter(wanted(request, topic))
                     .filter(partition -> servers.leader(topic.id(), partition).equals(servers.self()))
@@ -67,7 +71,7 @@ public final class DescribeLogDirsApi {
     }
 
     private DescribeLogDirsTopic describe(Topic topic, List<TopicPartition> partitions) {
-        List<ResultOrError<PartitionOffsetsAndSize>> statuses = tidemark.status(partitions);
+        List<ResultOrError<PartitionOffsetsAndSize>> statuses = partitionStatus.status(partitions);
         statuses.forEach(RetriedErrors::failAfterOutage);
         List<DescribeLogDirsPartition> described = new ArrayList<>();
         for (int i = 0; i < partitions.size(); i++) {

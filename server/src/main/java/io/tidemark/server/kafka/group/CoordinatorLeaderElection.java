@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.group;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.server.kafka.cluster.Broker;
@@ -34,7 +35,8 @@ final class CoordinatorLeaderElection {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLeaderElection.class);
 
-    private final Tidemark tidemark;
+    private final InternalTopicWriter internalTopics;
+    private final TopicAdmin topicAdmin;
     private final ClusterMembership servers;
     private final Scheduler timer;
     private final GroupBudgets budgets;
@@ -69,9 +71,15 @@ final class CoordinatorLeaderElection {
         }
     }
 
-    CoordinatorLeaderElection(Tidemark tidemark, ClusterMembership servers, Scheduler timer, GroupBudgets budgets) {
+    CoordinatorLeaderElection(
+            InternalTopicWriter internalTopics,
+            TopicAdmin topicAdmin,
+            ClusterMembership servers,
+            Scheduler timer,
+            GroupBudgets budgets) {
         this.budgets = budgets;
-        this.tidemark = tidemark;
+        this.internalTopics = internalTopics;
+        this.topicAdmin = topicAdmin;
         this.servers = servers;
         this.timer = timer;
     }
@@ -157,7 +165,7 @@ final class CoordinatorLeaderElection {
     }
 
     private List<Optional<LeaderToken>> leaders(Topic topic) {
-        return tidemark.internalTopicWriter().leaders(topic).stream()
+        return internalTopics.leaders(topic).stream()
                 .map(token -> token.map(LeaderToken::parse))
                 .toList();
     }
@@ -224,14 +232,14 @@ final class CoordinatorLeaderElection {
      * @return the new token
      */
     String becomeLeader(TopicPartition partition) {
-        Topic topic = value(tidemark.topics().describe(partition.topic()));
+        Topic topic = value(topicAdmin.describe(partition.topic()));
         Optional<LeaderToken> before = leaders(topic).get(partition.partition());
         if (liveOther(before).isPresent()) {
             throw new NotLeaderOrFollowerException("another server leads the partition: " + before);
         }
         String next =
                 new LeaderToken(servers.self().id(), servers.incarnationId(), epochs.incrementAndGet()).toString();
-        value(tidemark.internalTopicWriter().becomeLeader(partition, before.map(LeaderToken::toString), next));
+        value(internalTopics.becomeLeader(partition, before.map(LeaderToken::toString), next));
         return next;
     }
 

@@ -1,11 +1,11 @@
 package io.tidemark.server.kafka.group;
 
-import io.tidemark.Tidemark;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.PartitionFetcher;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -19,10 +19,10 @@ final class CoordinatorLogReader {
     /** Number of bytes in one read from the log. All partitions are read at the same time. */
     private static final int READ_BYTES = (int) Math.min(8 << 20, HeapShare.SMALL_CACHE.bytes());
 
-    private final Tidemark tidemark;
+    private final PartitionFetcher fetcher;
 
-    CoordinatorLogReader(Tidemark tidemark) {
-        this.tidemark = tidemark;
+    CoordinatorLogReader(PartitionFetcher fetcher) {
+        this.fetcher = fetcher;
     }
 
     /**
@@ -33,7 +33,7 @@ final class CoordinatorLogReader {
     long read(TopicPartition partition, long from, Consumer<List<StoredBatch>> consumer) {
         long next = from;
         while (true) {
-            FetchResult answer = tidemark.fetch(new FetchRequest(
+            FetchResult answer = fetcher.fetch(new FetchRequest(
                     partition, next, READ_BYTES, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty()));
             if (answer instanceof FetchResult.OutOfRange range && range.logStartOffset() > next) {
                 next = range.logStartOffset();

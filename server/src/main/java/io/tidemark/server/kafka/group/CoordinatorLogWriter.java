@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.group;
 
-import io.tidemark.Tidemark;
+import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.KafkaErrorDetails;
@@ -43,7 +43,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     /** A batch of tombstones ends when its keys have about this many characters. It then fits the topic's size limit. */
     private static final int TOMBSTONE_BATCH_CHARS = 200_000;
 
-    private final Tidemark tidemark;
+    private final InternalTopicWriter internalTopics;
     private final CoordinatorLeaderElection leaderElection;
     private final Clock clock;
 
@@ -69,8 +69,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
             ProducerAndTransactionNumber transaction,
             Map<String, Uuid> topicIds) {}
 
-    CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection, Clock clock) {
-        this.tidemark = tidemark;
+    CoordinatorLogWriter(InternalTopicWriter internalTopics, CoordinatorLeaderElection leaderElection, Clock clock) {
+        this.internalTopics = internalTopics;
         this.leaderElection = leaderElection;
         this.clock = clock;
     }
@@ -165,12 +165,11 @@ final class CoordinatorLogWriter implements PartitionWriter {
             String leaderToken,
             MemoryRecords batch,
             Optional<Transaction> transaction) {
-        return tidemark.internalTopicWriter()
-                .append(
-                        new PartitionBatch(partition.name(), Bytes.copyOf(batch.buffer())),
-                        transaction.map(Transaction::transactionalId),
-                        transaction.filter(Transaction::mustAddPartition).isPresent(),
-                        new ProduceRequest.Leader(leaderToken, transaction.map(Transaction::transaction)));
+        return internalTopics.append(
+                new PartitionBatch(partition.name(), Bytes.copyOf(batch.buffer())),
+                transaction.map(Transaction::transactionalId),
+                transaction.filter(Transaction::mustAddPartition).isPresent(),
+                new ProduceRequest.Leader(leaderToken, transaction.map(Transaction::transaction)));
     }
 
     private long refused(

@@ -1,8 +1,10 @@
 package io.tidemark.server.kafka.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
+import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -55,7 +57,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     private static final Duration COORDINATOR_POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final Tidemark tidemark;
+    private final TopicAdmin topics;
     private final ClusterMembership servers;
     private final BrokerSettings settings;
     private final GroupCoordinatorConfig config;
@@ -65,7 +67,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private final ServerEnvironment environment;
     private final Optional<Plugin<Authorizer>> authorizer;
     private final CoordinatorLeaderElection leaderElection;
-    private final CoordinatorLogReader log;
+    private final CoordinatorLogReader reader;
     private final CoordinatorLogWriter writer;
     private final AtomicBoolean hasWarnedOfNoGroups = new AtomicBoolean();
     private volatile boolean hasTopic;
@@ -85,7 +87,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      * @param authorizer keeps a subscription by pattern from matching topics that its member may not describe
      */
     public EmbeddedGroupCoordinator(
-            Tidemark tidemark,
+            Log log,
+            GroupStore groupStore,
             ClusterMembership servers,
             BrokerSettings settings,
             Executor workers,
@@ -93,18 +96,18 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
             GroupBudgets budgets,
             Optional<Plugin<Authorizer>> authorizer,
             ServerEnvironment environment) {
-        this.tidemark = tidemark;
+        this.topics = log.topics();
         this.servers = servers;
         this.settings = settings;
         this.config = new GroupCoordinatorConfig(CoordinatorSettings.with(settings.groups()));
-        this.groupConfigs = new StoredGroupConfigs(tidemark.groups(), config, environment::nanoTime);
+        this.groupConfigs = new StoredGroupConfigs(groupStore, config, environment::nanoTime);
         this.workers = workers;
         this.budgets = budgets;
         this.environment = environment;
         this.authorizer = authorizer;
-        this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer, budgets);
-        this.log = new CoordinatorLogReader(tidemark);
-        this.writer = new CoordinatorLogWriter(tidemark, leaderElection, environment.clock());
+        this.leaderElection = new CoordinatorLeaderElection(log.internalTopicWriter(), topics, servers, timer, budgets);
+        this.reader = new CoordinatorLogReader(log.fetcher());
+        this.writer = new CoordinatorLogWriter(log.internalTopicWriter(), leaderElection, environment.clock());
         if (settings.hasGroups()) {
             servers.onHeartbeatResumed(leaderElection::resignAll);
             servers.onChange(() -> workers.execute(timer.guard(this::runElection)));
@@ -161,7 +164,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      */
     private void runElection() {
         if (servers.hasJoined() && (!hasLooked || servers.sharesStores())) {
-            tidemark.topics().find(CoordinatorPartitionState.TOPIC, List.of()).map(this::runElection);
+            topics.find(CoordinatorPartitionState.TOPIC, List.of()).map(this::runElection);
             hasLooked = true;
         }
     }
@@ -195,17 +198,16 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     "This server has no consumer groups. Start it with --advertise to enable them.");
         }
         if (running.isEmpty()) {
-            int partitions = tidemark.topics()
-                    .describe(CoordinatorPartitionState.TOPIC)
+            int partitions = topics.describe(CoordinatorPartitionState.TOPIC)
                     .map(Topic::partitionCount)
                     .orElseGet(missing -> config.offsetsTopicPartitions());
             GroupCoordinator service = create();
             CoordinatorMetadataUpdater topicUpdater =
-                    new CoordinatorMetadataUpdater(tidemark.topics(), service, environment::nanoTime);
+                    new CoordinatorMetadataUpdater(topics, service, environment::nanoTime);
             leaderElection.start(service, topicUpdater);
             service.startup(() -> partitions);
             running = Optional.of(new RunningCoordinator(
-                    service, new TransactionEndNotifier(log, service, leaderElection), topicUpdater));
+                    service, new TransactionEndNotifier(reader, service, leaderElection), topicUpdater));
         }
         return running.get();
     }
@@ -214,7 +216,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return new GroupCoordinatorService.Builder(servers.self().id(), config)
                 .withTime(environment.kafkaTime())
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
-                .withLoader(new CoordinatorLogLoader(log, writer, leaderElection, workers, environment.clock()))
+                .withLoader(new CoordinatorLogLoader(reader, writer, leaderElection, workers, environment.clock()))
                 .withWriter(writer)
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(new Metrics()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics()))
@@ -250,9 +252,9 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                 CoordinatorPartitionState.TOPIC.value(),
                 Optional.of(config.offsetsTopicPartitions()),
                 Map.of("cleanup.policy", "compact", "segment.ms", "3600000"));
-        ResultOrError<Topic> created = tidemark.topics().createInternal(wanted);
+        ResultOrError<Topic> created = topics.createInternal(wanted);
         if (created.hasError(KafkaError.TOPIC_ALREADY_EXISTS)) {
-            created = tidemark.topics().describe(CoordinatorPartitionState.TOPIC);
+            created = topics.describe(CoordinatorPartitionState.TOPIC);
         }
         runElection(created.orElseThrow(refusal -> new CoordinatorNotAvailableException(refusal.message())));
     }

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.group;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Consumers;
+import io.tidemark.Log;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
@@ -84,14 +85,14 @@ public final class GroupRequestForwarder {
     }
 
     /** Registers the handlers of all requests that concern groups, except for FindCoordinator. */
-    public void addAll(Tidemark tidemark) {
-        addMembership(tidemark.topics());
-        addAdministration(tidemark);
-        GroupOffsetRequestHandlers offsets = new GroupOffsetRequestHandlers(tidemark.topics(), groups, commitFilter);
+    public void addAll(Log log, Consumers consumers) {
+        addMembership(log.topics());
+        addAdministration(log, consumers);
+        GroupOffsetRequestHandlers offsets = new GroupOffsetRequestHandlers(log.topics(), groups, commitFilter);
         add(ApiKeys.OFFSET_COMMIT, offsets::commit);
         add(ApiKeys.OFFSET_FETCH, offsets::fetch);
         add(ApiKeys.OFFSET_DELETE, offsets::delete);
-        add(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitApi(tidemark, groups)::commit);
+        add(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitApi(log.internalTopicWriter(), log.topics(), groups)::commit);
     }
 
     private void addMembership(TopicAdmin topics) {
@@ -170,9 +171,9 @@ public final class GroupRequestForwarder {
         return request;
     }
 
-    private void addAdministration(Tidemark tidemark) {
-        QueueAdmin queues = tidemark.queues().admin();
-        ShareGroups shareGroups = new ShareGroups(groups, tidemark.groups(), queues, workers);
+    private void addAdministration(Log log, Consumers consumers) {
+        QueueAdmin queues = consumers.queues().admin();
+        ShareGroups shareGroups = new ShareGroups(groups, consumers.groups(), queues, workers);
         GroupAdminRequestHandlers admin = new GroupAdminRequestHandlers(groups, shareGroups);
         add(ApiKeys.LIST_GROUPS, admin::list);
         add(ApiKeys.DESCRIBE_GROUPS, admin::describeClassic);
@@ -181,7 +182,8 @@ public final class GroupRequestForwarder {
         add(ApiKeys.SHARE_GROUP_DESCRIBE, admin::describeShare);
         add(ApiKeys.DELETE_GROUPS, admin::delete);
 
-        ShareOffsetChangeHandlers changes = new ShareOffsetChangeHandlers(tidemark, shareGroups, workers);
+        ShareOffsetChangeHandlers changes =
+                new ShareOffsetChangeHandlers(log.topics(), log.partitions(), queues, shareGroups, workers);
         add(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, changes::alter);
         add(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, changes::delete);
         served.addBlocking(

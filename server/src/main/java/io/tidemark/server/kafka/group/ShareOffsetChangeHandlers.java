@@ -3,9 +3,10 @@ package io.tidemark.server.kafka.group;
 import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.GroupId;
@@ -46,14 +47,21 @@ final class ShareOffsetChangeHandlers {
     private static final ApiError NO_QUEUE =
             new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no offset information to delete.");
 
-    private final Tidemark tidemark;
+    private final TopicAdmin topicAdmin;
+    private final PartitionOffsetsAndSizeReader partitionStatus;
     private final QueueAdmin queues;
     private final ShareGroups groups;
     private final Executor workers;
 
-    ShareOffsetChangeHandlers(Tidemark tidemark, ShareGroups groups, Executor workers) {
-        this.tidemark = tidemark;
-        this.queues = tidemark.queues().admin();
+    ShareOffsetChangeHandlers(
+            TopicAdmin topicAdmin,
+            PartitionOffsetsAndSizeReader partitionStatus,
+            QueueAdmin queues,
+            ShareGroups groups,
+            Executor workers) {
+        this.topicAdmin = topicAdmin;
+        this.partitionStatus = partitionStatus;
+        this.queues = queues;
         this.groups = groups;
         this.workers = workers;
     }
@@ -104,7 +112,7 @@ final class ShareOffsetChangeHandlers {
                         .forEach(partition -> wanted.computeIfAbsent(topic.topicName(), name -> new LinkedHashMap<>())
                                 .put(partition.partitionIndex(), partition.startOffset())));
         GroupId group = new GroupId(request.data().groupId());
-        NamedTopics topics = new NamedTopics(tidemark.topics(), wanted.size(), source.responseSize());
+        NamedTopics topics = new NamedTopics(topicAdmin, wanted.size(), source.responseSize());
         AlterShareGroupOffsetsResponseData response = new AlterShareGroupOffsetsResponseData();
         for (Map.Entry<String, Map<Integer, Long>> asked : wanted.entrySet()) {
             String name = asked.getKey();
@@ -146,7 +154,7 @@ final class ShareOffsetChangeHandlers {
         wanted.keySet().stream()
                 .filter(number -> !topic.hasPartition(number))
                 .forEach(number -> errors.put(number, new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION)));
-        List<ResultOrError<PartitionOffsetsAndSize>> logs = tidemark.status(partitions);
+        List<ResultOrError<PartitionOffsetsAndSize>> logs = partitionStatus.status(partitions);
         Map<Integer, Long> valid = new HashMap<>();
         for (int i = 0; i < partitions.size(); i++) {
             int number = partitions.get(i).partition();
@@ -206,7 +214,7 @@ final class ShareOffsetChangeHandlers {
     }
 
     private ApiError deleteQueue(QueueName queue, DeleteShareGroupOffsetsResponseTopic answer) {
-        ApiError error = ShareGroups.errorOf(tidemark.topics()
+        ApiError error = ShareGroups.errorOf(topicAdmin
                 .describe(queue.topic())
                 .then(topic ->
                         queues.delete(queue).map(gone -> answer.setTopicId(TopicNameResolver.uuid(topic.id())))));

@@ -2,7 +2,8 @@ package io.tidemark.server.kafka.group;
 
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.producer.ProducerAndTransactionNumber;
@@ -47,11 +48,13 @@ final class TxnOffsetCommitApi {
      */
     private static final int FIRST_VERSION_WITH_LOADING = 2;
 
-    private final Tidemark tidemark;
+    private final InternalTopicWriter internalTopics;
+    private final TopicAdmin topicAdmin;
     private final EmbeddedGroupCoordinator groups;
 
-    TxnOffsetCommitApi(Tidemark tidemark, EmbeddedGroupCoordinator groups) {
-        this.tidemark = tidemark;
+    TxnOffsetCommitApi(InternalTopicWriter internalTopics, TopicAdmin topicAdmin, EmbeddedGroupCoordinator groups) {
+        this.internalTopics = internalTopics;
+        this.topicAdmin = topicAdmin;
         this.groups = groups;
     }
 
@@ -68,9 +71,8 @@ final class TxnOffsetCommitApi {
         TopicPartition partition = groups.partition(data.groupId());
         boolean adds = request.version() >= FIRST_VERSION_THAT_ADDS;
         ResultOrError<ProducerAndTransactionNumber> joined = ProducerEpoch.of(data.producerId(), data.producerEpoch())
-                .then(producer -> tidemark.internalTopicWriter()
-                        .addToTransaction(
-                                partition, data.transactionalId(), producer, adds, source.transactionDeadline()));
+                .then(producer -> internalTopics.addToTransaction(
+                        partition, data.transactionalId(), producer, adds, source.transactionDeadline()));
         if (joined instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused) {
             Errors error = error(request, refused.details().error());
             return CompletableFuture.completedFuture(request.getErrorResponse(error.exception()));
@@ -116,10 +118,7 @@ final class TxnOffsetCommitApi {
             Optional<Topic> found = coordinator
                     .topicUpdater()
                     .find(() -> GroupOffsetRequestHandlers.lookUpForCommit(
-                            tidemark.topics(),
-                            memory.hasAny(group, asked.name(), partitions),
-                            asked.name(),
-                            partitions));
+                            topicAdmin, memory.hasAny(group, asked.name(), partitions), asked.name(), partitions));
             found.ifPresent(topic -> topicIds.put(asked.name(), TopicNameResolver.uuid(topic.id())));
             TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic().setName(asked.name());
             for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
+import io.tidemark.log.DeleteRecordsService;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import java.util.List;
@@ -20,10 +20,10 @@ import org.apache.kafka.common.requests.DeleteRecordsResponse;
 public final class DeleteRecordsApi {
     private static final long ALL_RECORDS = -1;
 
-    private final Tidemark tidemark;
+    private final DeleteRecordsService deletions;
 
-    public DeleteRecordsApi(Tidemark tidemark) {
-        this.tidemark = tidemark;
+    public DeleteRecordsApi(DeleteRecordsService deletions) {
+        this.deletions = deletions;
     }
 
     public AbstractResponse answer(DeleteRecordsRequest request, ClientRequestContext source) {
@@ -47,7 +47,7 @@ public final class DeleteRecordsApi {
         }
         List<PartitionDeletion> entries =
                 topic.partitions().stream().map(DeleteRecordsApi::entry).toList();
-        return tidemark.deleteRecords(
+        return deletions.delete(
                 new io.tidemark.log.DeleteRecordsRequest(((ResultOrError.Success<TopicName>) name).value(), entries));
     }
 

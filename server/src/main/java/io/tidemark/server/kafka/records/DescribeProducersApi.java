@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.RetriedErrors;
@@ -27,10 +27,10 @@ public final class DescribeProducersApi {
     private static final int COORDINATOR_EPOCH = 0;
     private static final int PRODUCER_BYTES = 100;
 
-    private final Tidemark tidemark;
+    private final PartitionOffsetsAndSizeReader partitionStatus;
 
-    public DescribeProducersApi(Tidemark tidemark) {
-        this.tidemark = tidemark;
+    public DescribeProducersApi(PartitionOffsetsAndSizeReader partitionStatus) {
+        this.partitionStatus = partitionStatus;
     }
 
     public AbstractResponse answer(DescribeProducersRequest request, ClientRequestContext source) {
@@ -52,7 +52,7 @@ public final class DescribeProducersApi {
     private PartitionResponse describe(ResultOrError<TopicName> topic, int partition, ClientRequestContext source) {
         PartitionResponse response = new PartitionResponse().setPartitionIndex(partition);
         ResultOrError<List<ActiveProducer>> producers =
-                topic.then(name -> tidemark.producers(new TopicPartition(name, partition)));
+                topic.then(name -> partitionStatus.producers(new TopicPartition(name, partition)));
         if (producers instanceof ResultOrError.Success<List<ActiveProducer>> success) {
             source.responseSize().add((long) success.value().size() * PRODUCER_BYTES);
             return response.setActiveProducers(

@@ -1,7 +1,8 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Log;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.kafka.network.ClientRequestContext;
@@ -25,7 +26,7 @@ import org.apache.kafka.common.requests.FetchResponse;
  * <p>There are no fetch sessions (KIP-227): the session id in each response is 0, so clients send complete requests.
  */
 public final class FetchApi {
-    private final Tidemark tidemark;
+    private final FetchPrefetcher prefetcher;
     private final Executor workers;
     private final TopicNameResolver topics;
     private final NewRecordsWatcher watcher;
@@ -39,20 +40,21 @@ public final class FetchApi {
      * @param unsent limits the records in all responses that are not sent yet
      */
     public FetchApi(
-            Tidemark tidemark,
+            Log log,
             Executor workers,
             ServerScheduler timer,
             MemoryBudget unsent,
             TrafficMetrics traffic,
             KafkaQuotas quotas,
             ServerEnvironment environment) {
-        this.tidemark = tidemark;
+        this.prefetcher = log.prefetcher();
         this.workers = workers;
-        this.topics = new TopicNameResolver(tidemark.topics());
-        this.watcher = tidemark.newRecords();
-        this.predictor = new NextFetchPredictor(tidemark.prefetcher(), workers);
+        this.topics = new TopicNameResolver(log.topics());
+        this.watcher = log.newRecords();
+        this.predictor = new NextFetchPredictor(prefetcher, workers);
         this.services = new FetchServices(
-                tidemark,
+                log.multiFetcher(),
+                watcher,
                 new FetchMemoryLimiter(unsent),
                 predictor,
                 traffic,
@@ -63,7 +65,7 @@ public final class FetchApi {
     }
 
     private void checkRegularly() {
-        tidemark.prefetcher().removeExpired();
+        prefetcher.removeExpired();
         watcher.poll();
     }
 
@@ -73,7 +75,7 @@ public final class FetchApi {
             FetchResponseData unknown = new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code());
             return CompletableFuture.completedFuture(KafkaReply.of(FetchResponse.of(unknown)));
         }
-        if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
+        if (prefetcher.hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics, source.entries());
             // A consumer that is behind sends one fetch after another, so the server can predict the next one. If this
             // is the predicted fetch and it reads few batches, run it here, on the network thread. Switching to a

@@ -1,9 +1,9 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
+import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
@@ -36,11 +36,11 @@ public final class ListOffsetsApi {
     /** The permissions for more topics would keep the network thread from other clients for too long. */
     private static final int MAX_TOPICS_AT_ONCE = 200;
 
-    private final Tidemark tidemark;
+    private final ListOffsetsService listOffsets;
     private final Executor workers;
 
-    public ListOffsetsApi(Tidemark tidemark, Executor workers) {
-        this.tidemark = tidemark;
+    public ListOffsetsApi(ListOffsetsService listOffsets, Executor workers) {
+        this.listOffsets = listOffsets;
         this.workers = workers;
     }
 
@@ -65,9 +65,10 @@ public final class ListOffsetsApi {
         }
         var lookups = new io.tidemark.log.ListOffsetsRequest(
                 IsolationAndEpochParser.isolation(request.data().isolationLevel()), false, entries);
-        return tidemark.listOffsetsAtOnce(lookups)
+        return listOffsets
+                .listAtOnce(lookups)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> CompletableFuture.supplyAsync(() -> tidemark.listOffsets(lookups), workers))
+                .orElseGet(() -> CompletableFuture.supplyAsync(() -> listOffsets.list(lookups), workers))
                 .thenApply(listed -> reply(request, names.iterator(), listed.iterator()));
     }
 

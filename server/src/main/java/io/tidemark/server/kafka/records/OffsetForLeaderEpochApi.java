@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -25,10 +25,10 @@ import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 public final class OffsetForLeaderEpochApi {
     private static final int CURRENT = 0;
 
-    private final Tidemark tidemark;
+    private final PartitionOffsetsAndSizeReader partitionStatus;
 
-    public OffsetForLeaderEpochApi(Tidemark tidemark) {
-        this.tidemark = tidemark;
+    public OffsetForLeaderEpochApi(PartitionOffsetsAndSizeReader partitionStatus) {
+        this.partitionStatus = partitionStatus;
     }
 
     public AbstractResponse answer(OffsetsForLeaderEpochRequest request, ClientRequestContext source) {
@@ -44,9 +44,9 @@ public final class OffsetForLeaderEpochApi {
 
     private EpochEndOffset endOffset(ResultOrError<TopicName> topic, OffsetForLeaderPartition partition) {
         EpochEndOffset answer = new EpochEndOffset().setPartition(partition.partition());
-        ResultOrError<PartitionOffsetsAndSize> status =
-                topic.then(name -> tidemark.status(List.of(new TopicPartition(name, partition.partition())))
-                        .get(0));
+        ResultOrError<PartitionOffsetsAndSize> status = topic.then(name -> partitionStatus
+                .status(List.of(new TopicPartition(name, partition.partition())))
+                .get(0));
         if (status instanceof ResultOrError.Failure<PartitionOffsetsAndSize> refused) {
             return answer.setErrorCode(refused.details().error().code());
         }

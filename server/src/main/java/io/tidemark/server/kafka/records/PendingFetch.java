@@ -1,10 +1,10 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.MultiPartitionFetcher;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.server.access.TrafficMetrics;
@@ -36,7 +36,7 @@ final class PendingFetch {
     /** If there is no free memory for the records, a fetch tries again after this time. */
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(100);
 
-    private final Tidemark tidemark;
+    private final MultiPartitionFetcher fetcher;
     private final NewRecordsWatcher watcher;
     private final FetchMemoryLimiter memory;
     private final NextFetchPredictor predictor;
@@ -52,7 +52,8 @@ final class PendingFetch {
 
     /** The objects that all fetches share. */
     record FetchServices(
-            Tidemark tidemark,
+            MultiPartitionFetcher fetcher,
+            NewRecordsWatcher watcher,
             FetchMemoryLimiter memory,
             NextFetchPredictor predictor,
             TrafficMetrics traffic,
@@ -61,8 +62,8 @@ final class PendingFetch {
             ServerEnvironment environment) {}
 
     PendingFetch(FetchServices services, FetchRequestConverter request, ClientRequestContext source) {
-        this.tidemark = services.tidemark();
-        this.watcher = tidemark.newRecords();
+        this.fetcher = services.fetcher();
+        this.watcher = services.watcher();
         this.memory = services.memory();
         this.predictor = services.predictor();
         this.workers = services.workers();
@@ -103,8 +104,8 @@ final class PendingFetch {
         int maxBytes = reserved.sizeBytes() < wantedBytes ? (int) reserved.sizeBytes() : request.maxBytes();
         try {
             List<FetchResult> fetched = mayWait()
-                    ? tidemark.fetchRecent(busy, maxBytes, reserved::allocateForRead)
-                    : tidemark.fetch(busy, maxBytes, reserved::allocateForRead);
+                    ? fetcher.fetchRecent(busy, maxBytes, reserved::allocateForRead)
+                    : fetcher.fetch(busy, maxBytes, reserved::allocateForRead);
             answerOrWait(merge(fetched, idle), reserved);
         } catch (RuntimeException | Error e) {
             reserved.release();

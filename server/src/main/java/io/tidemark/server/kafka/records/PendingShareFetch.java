@@ -4,7 +4,8 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.GroupStore;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
@@ -16,6 +17,7 @@ import io.tidemark.queue.BatchService;
 import io.tidemark.queue.BatchService.Backlog;
 import io.tidemark.queue.BatchService.Exchange;
 import io.tidemark.queue.QueuePartition;
+import io.tidemark.queue.QueueService;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.kafka.network.ClientRequestContext;
@@ -84,7 +86,9 @@ final class PendingShareFetch {
 
     /** The objects that all requests share. */
     record ShareServices(
-            Tidemark tidemark,
+            TopicAdmin topics,
+            GroupStore groups,
+            QueueService queues,
             FetchMemoryLimiter memory,
             TrafficMetrics traffic,
             Scheduler workers,
@@ -99,7 +103,7 @@ final class PendingShareFetch {
             ClientRequestContext source,
             Function<ShareResponse, AbstractResponse> form) {
         this.services = services;
-        this.queues = services.tidemark().queues().batches();
+        this.queues = services.queues().batches();
         this.request = request;
         this.session = session;
         this.source = source;
@@ -128,14 +132,13 @@ final class PendingShareFetch {
     }
 
     private void prepare() {
-        GroupConfig config =
-                services.tidemark().groups().recent(request.group()).config();
+        GroupConfig config = services.groups().recent(request.group()).config();
         lockTime = config.lockDuration();
         response.setLockTime(lockTime);
         List<SessionPartition> fetched =
                 request.limits().maxRecords() > 0 ? List.copyOf(session.partitions()) : List.of();
         SharePartitionFinder finder = new SharePartitionFinder(
-                services.tidemark().topics(),
+                services.topics(),
                 request.group(),
                 source.entries(),
                 Stream.concat(fetched.stream(), request.named().keySet().stream()));

@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.KafkaErrorDetails;
@@ -67,13 +67,13 @@ public final class ProduceApi {
     private final LaneAdvice laneAdvice = new LaneAdvice();
 
     public ProduceApi(
-            Tidemark tidemark,
+            TopicAdmin topicAdmin,
             IntervalWriter writer,
             EarlyClients earlyClients,
             TrafficMetrics traffic,
             Supplier<Broker> self,
             ServerEnvironment environment) {
-        this.topics = new TopicNameResolver(tidemark.topics());
+        this.topics = new TopicNameResolver(topicAdmin);
         this.writer = writer;
         this.earlyClients = earlyClients;
         this.traffic = traffic;

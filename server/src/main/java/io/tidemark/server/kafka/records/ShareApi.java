@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.Tidemark;
+import io.tidemark.Consumers;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.server.access.TrafficMetrics;
@@ -35,7 +36,8 @@ public final class ShareApi {
      * @param members also limits the share sessions
      */
     public ShareApi(
-            Tidemark tidemark,
+            TopicAdmin topics,
+            Consumers consumers,
             Executor workers,
             MemoryBudget unsent,
             MemoryBudget members,
@@ -43,9 +45,16 @@ public final class ShareApi {
             ServerEnvironment environment) {
         this.workers = workers;
         this.environment = environment;
-        this.sessions = new ShareSessions(tidemark.queues().batches(), members, environment::nanoTime);
+        this.sessions = new ShareSessions(consumers.queues().batches(), members, environment::nanoTime);
         Scheduler scheduler = environment.schedulerOn(workers);
-        this.services = new ShareServices(tidemark, new FetchMemoryLimiter(unsent), traffic, scheduler, environment);
+        this.services = new ShareServices(
+                topics,
+                consumers.groups(),
+                consumers.queues(),
+                new FetchMemoryLimiter(unsent),
+                traffic,
+                scheduler,
+                environment);
     }
 
     public CompletableFuture<KafkaReply> fetch(ShareFetchRequest request, ClientRequestContext source) {

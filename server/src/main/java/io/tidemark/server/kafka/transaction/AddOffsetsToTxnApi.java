@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.transaction;
 
-import io.tidemark.Tidemark;
+import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.AddOffsetsToTxnResponse;
 public final class AddOffsetsToTxnApi {
     private static final int FIRST_VERSION_WITH_FENCED = 2;
 
-    private final Tidemark tidemark;
+    private final InternalTopicWriter internalTopics;
     private final Function<String, TopicPartition> partitions;
 
     /**
@@ -27,21 +27,20 @@ public final class AddOffsetsToTxnApi {
      *
      * @param partitions maps a group id to the {@code __consumer_offsets} partition that stores the group's offsets
      */
-    public AddOffsetsToTxnApi(Tidemark tidemark, Function<String, TopicPartition> partitions) {
-        this.tidemark = tidemark;
+    public AddOffsetsToTxnApi(InternalTopicWriter internalTopics, Function<String, TopicPartition> partitions) {
+        this.internalTopics = internalTopics;
         this.partitions = partitions;
     }
 
     public AbstractResponse answer(AddOffsetsToTxnRequest request, ClientRequestContext source) {
         AddOffsetsToTxnRequestData asked = request.data();
         ResultOrError<ProducerAndTransactionNumber> added = ProducerEpoch.of(asked.producerId(), asked.producerEpoch())
-                .then(producer -> tidemark.internalTopicWriter()
-                        .addToTransaction(
-                                partitions.apply(asked.groupId()),
-                                asked.transactionalId(),
-                                producer,
-                                true,
-                                source.transactionDeadline()));
+                .then(producer -> internalTopics.addToTransaction(
+                        partitions.apply(asked.groupId()),
+                        asked.transactionalId(),
+                        producer,
+                        true,
+                        source.transactionDeadline()));
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
         short error = TransactionErrorCodes.code(request.apiKey(), added, knowsFenced);
         return new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData().setErrorCode(error));

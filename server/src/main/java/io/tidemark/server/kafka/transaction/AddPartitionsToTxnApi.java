@@ -1,12 +1,12 @@
 package io.tidemark.server.kafka.transaction;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.AddPartitionsToTxnService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,11 +28,11 @@ public final class AddPartitionsToTxnApi {
 
     private static final int FIRST_VERSION_WITH_FENCED = 2;
 
-    private final Tidemark tidemark;
+    private final AddPartitionsToTxnService transactionPartitions;
     private final IntervalWriter writer;
 
-    public AddPartitionsToTxnApi(Tidemark tidemark, IntervalWriter writer) {
-        this.tidemark = tidemark;
+    public AddPartitionsToTxnApi(AddPartitionsToTxnService transactionPartitions, IntervalWriter writer) {
+        this.transactionPartitions = transactionPartitions;
         this.writer = writer;
     }
 
@@ -73,7 +73,7 @@ public final class AddPartitionsToTxnApi {
                             "Not added: another topic in the request is invalid or denied.")))
                     .toList();
         }
-        return tidemark.addToTransaction(
+        return transactionPartitions.add(
                 asked.v3AndBelowTransactionalId(),
                 new ProducerEpoch(asked.v3AndBelowProducerId(), asked.v3AndBelowProducerEpoch()),
                 named,

@@ -3,11 +3,11 @@ package io.tidemark.server.kafka.transaction;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionDescription;
 import java.time.Instant;
 import java.util.Optional;
@@ -24,10 +24,10 @@ public final class DescribeTransactionsApi {
     private static final long NOT_STARTED = -1;
     private static final int PARTITION_BYTES = 100;
 
-    private final Tidemark tidemark;
+    private final TransactionCoordinator coordinator;
 
-    public DescribeTransactionsApi(Tidemark tidemark) {
-        this.tidemark = tidemark;
+    public DescribeTransactionsApi(TransactionCoordinator coordinator) {
+        this.coordinator = coordinator;
     }
 
     public AbstractResponse answer(DescribeTransactionsRequest request, ClientRequestContext source) {
@@ -44,7 +44,7 @@ public final class DescribeTransactionsApi {
         if (!permissions.allows(TRANSACTIONAL_ID, id)) {
             return state.setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
         }
-        ResultOrError<TransactionDescription> answer = tidemark.describeTransaction(id);
+        ResultOrError<TransactionDescription> answer = coordinator.describe(id);
         if (answer instanceof ResultOrError.Failure<TransactionDescription> refused) {
             return state.setErrorCode(refused.details().error().code());
         }

@@ -1,11 +1,11 @@
 package io.tidemark.server.kafka.transaction;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.transaction.InitProducerIdParameters;
+import io.tidemark.transaction.TransactionCoordinator;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -19,10 +19,10 @@ import org.apache.kafka.common.requests.InitProducerIdResponse;
 public final class InitProducerIdApi {
     private static final int FIRST_VERSION_WITH_FENCED = 4;
 
-    private final Tidemark tidemark;
+    private final TransactionCoordinator coordinator;
 
-    public InitProducerIdApi(Tidemark tidemark) {
-        this.tidemark = tidemark;
+    public InitProducerIdApi(TransactionCoordinator coordinator) {
+        this.coordinator = coordinator;
     }
 
     public AbstractResponse answer(InitProducerIdRequest request, ClientRequestContext source) {
@@ -31,7 +31,7 @@ public final class InitProducerIdApi {
         if (hasCoordinator) {
             source.checkMayChangeTransaction();
         }
-        ResultOrError<ProducerEpoch> answer = tidemark.initProducer(new InitProducerIdParameters(
+        ResultOrError<ProducerEpoch> answer = coordinator.initProducer(new InitProducerIdParameters(
                 Optional.ofNullable(asked.transactionalId()),
                 Duration.ofMillis(asked.transactionTimeoutMs()),
                 Optional.of(asked.producerId()).filter(id -> id >= 0),

@@ -2,10 +2,10 @@ package io.tidemark.server.kafka.transaction;
 
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
-import io.tidemark.Tidemark;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientPattern;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionDescription;
 import java.time.Clock;
 import java.time.Duration;
@@ -39,13 +39,13 @@ public final class ListTransactionsApi {
 
     private static final int ENTRY_BYTES = 128;
 
-    private final Tidemark tidemark;
+    private final TransactionCoordinator coordinator;
     private final ClusterMembership servers;
     private final Clock clock;
 
-    public ListTransactionsApi(Tidemark tidemark, ClusterMembership servers, Clock clock) {
+    public ListTransactionsApi(TransactionCoordinator coordinator, ClusterMembership servers, Clock clock) {
         this.servers = servers;
-        this.tidemark = tidemark;
+        this.coordinator = coordinator;
         this.clock = clock;
     }
 
@@ -58,7 +58,7 @@ public final class ListTransactionsApi {
         response.setUnknownStateFilters(asked.stateFilters().stream()
                 .filter(state -> !STATES.contains(state))
                 .toList());
-        tidemark.forEachTransaction(transaction -> {
+        coordinator.forEach(transaction -> {
             String id = transaction.transactionalId();
             if (servers.transactionCoordinator(id).equals(servers.self())
                     && source.entries().allowsQuietly(TRANSACTIONAL_ID, id)

@@ -1,12 +1,13 @@
 package io.tidemark.server.kafka.transaction;
 
-import io.tidemark.Tidemark;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import io.tidemark.transaction.EndTransactionRequest;
+import io.tidemark.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,10 +26,12 @@ import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
  * whole transaction is aborted. Otherwise its producer could still commit the records in the other partitions.
  */
 public final class WriteTxnMarkersApi {
-    private final Tidemark tidemark;
+    private final PartitionOffsetsAndSizeReader partitionStatus;
+    private final TransactionCoordinator coordinator;
 
-    public WriteTxnMarkersApi(Tidemark tidemark) {
-        this.tidemark = tidemark;
+    public WriteTxnMarkersApi(PartitionOffsetsAndSizeReader partitionStatus, TransactionCoordinator coordinator) {
+        this.partitionStatus = partitionStatus;
+        this.coordinator = coordinator;
     }
 
     public AbstractResponse answer(WriteTxnMarkersRequest request, ClientRequestContext source) {
@@ -46,7 +49,8 @@ public final class WriteTxnMarkersApi {
             return ResultOrError.failure(KafkaError.INVALID_REQUEST, "Only its producer can commit a transaction.");
         }
         ResultOrError<List<ActiveProducer>> producers = TopicName.parse(partition.topic())
-                .then(name -> tidemark.producers(new io.tidemark.topic.TopicPartition(name, partition.partition())));
+                .then(name ->
+                        partitionStatus.producers(new io.tidemark.topic.TopicPartition(name, partition.partition())));
         boolean isOpen = producers instanceof ResultOrError.Success<List<ActiveProducer>> found
                 && found.value().stream()
                         .anyMatch(active -> active.producer().producerId() == marker.producerId()
@@ -55,7 +59,7 @@ public final class WriteTxnMarkersApi {
             return producers;
         }
         return transactionalId(marker.producerId())
-                .then(id -> tidemark.endTransaction(new EndTransactionRequest(
+                .then(id -> coordinator.endTransaction(new EndTransactionRequest(
                         id,
                         marker.producerId(),
                         marker.producerEpoch(),
@@ -66,7 +70,7 @@ public final class WriteTxnMarkersApi {
 
     private ResultOrError<String> transactionalId(long producerId) {
         List<String> ids = new ArrayList<>();
-        tidemark.forEachTransaction(transaction -> {
+        coordinator.forEach(transaction -> {
             if (transaction.producer().producerId() == producerId) {
                 ids.add(transaction.transactionalId());
             }

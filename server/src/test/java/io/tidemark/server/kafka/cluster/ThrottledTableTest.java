@@ -5,7 +5,7 @@ import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
@@ -35,7 +35,7 @@ final class ThrottledTableTest {
     private final VirtualEnvironment time = new VirtualEnvironment();
     private final TopicEnvironment env = TopicEnvironment.inMemory(PARTITIONS);
     private final FaultInjector calls = new FaultInjector().withCause(Kind.THROTTLED);
-    private final Tidemark tidemark = new Tidemark(
+    private final TestProcess tidemark = new TestProcess(
             env.objects(calls),
             env.items(calls),
             time.storage(),

@@ -2,7 +2,7 @@ package io.tidemark.server.kafka.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.api.invocation.Permissions;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.PartitionOffsets;
@@ -72,6 +72,6 @@ final class FetchRequestConverterTest {
         EmbeddedStore store = EmbeddedStore.inMemory();
         RuntimeEnvironment environment =
                 new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, Runnable::run);
-        return new TopicNameResolver(new Tidemark(store.objects(), store.items(), environment).topics());
+        return new TopicNameResolver(new TestProcess(store.objects(), store.items(), environment).topics());
     }
 }

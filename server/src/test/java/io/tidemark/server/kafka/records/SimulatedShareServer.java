@@ -38,7 +38,15 @@ final class SimulatedShareServer {
         VirtualEnvironment environment = new VirtualEnvironment(simulation.env().clock(), simulation.time());
         TrafficMetrics traffic = new TrafficMetrics(environment.clock());
         return new Running(
-                process, new ShareApi(process.log(), simulation.time(), memory, memory, traffic, environment));
+                process,
+                new ShareApi(
+                        process.log().topics(),
+                        process.log().services().consumers(),
+                        simulation.time(),
+                        memory,
+                        memory,
+                        traffic,
+                        environment));
     }
 
     void restart() {

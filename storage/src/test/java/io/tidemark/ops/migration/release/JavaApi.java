@@ -3,7 +3,7 @@ package io.tidemark.ops.migration.release;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads and writes a sample with today's code. The writers of samples have their own copy, in {@code releases}. */
-public record JavaApi(Tidemark log) implements ReleaseApi {
+public record JavaApi(TestProcess log) implements ReleaseApi {
 
     @Override
     public void createTopic(String topic, int partitions, Map<String, String> configs) {

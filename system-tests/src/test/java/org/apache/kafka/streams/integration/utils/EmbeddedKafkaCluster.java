@@ -1,6 +1,6 @@
 package org.apache.kafka.streams.integration.utils;
 
-import io.tidemark.Tidemark;
+import io.tidemark.TestProcess;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.server.kafka.TestServer;
 import java.time.Duration;
@@ -53,7 +53,7 @@ public final class EmbeddedKafkaCluster {
     public void start() {
         TestServer started = TestServer.withBrokerConfigs(settings);
         server = Optional.of(started);
-        Tidemark other = started.process();
+        TestProcess other = started.process();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         schedule = Optional.of(timer);
         ScheduledFuture<?> _ = timer.scheduleWithFixedDelay(
