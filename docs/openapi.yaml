@@ -865,7 +865,7 @@ paths:
                 properties:
                   topics_with_table: {type: array, items: {type: string}, description: "which of this topic and those named like the following ones have a table. They can be deleted, and the table can be damaged."}
                   dead_letter_topics:
-                    description: All topics named `dlq.*` or `TOPIC.*.dead`. The headers of a letter name its topic.
+                    description: All topics named `dlq.*` or `TOPIC.SUBSCRIPTION.dead`, and the dead-letter topics of the latter. A dead letter's headers name its source topic.
                     type: array
                     items: {type: string}
                   hidden_dead_letter_topics: {type: integer, minimum: 0, description: "how many more the caller may not see"}

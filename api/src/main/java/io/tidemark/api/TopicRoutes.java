@@ -18,6 +18,7 @@ import io.tidemark.api.json.TopicRequestJson;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -192,8 +193,7 @@ final class TopicRoutes {
     /** The names also cover the dead letters of deleted queues and subscriptions. */
     private ApiReply listCopies(ApiRequest request) {
         TopicName topic = service.topic(request).name();
-        Predicate<String> hasLetters = Pattern.compile("dlq\\..*|" + Pattern.quote(topic.value()) + "\\..+\\.dead")
-                .asMatchPredicate();
+        Predicate<String> hasLetters = name -> DeadLetterNames.canHoldRecordsOf(name, topic.value());
         var live = service.log().topics().all().stream().map(Topic::name).toList();
         List<TopicName> withRows = service.operations().tables().topicsWithRows(live);
         Predicate<String> isVisible = hasLetters.and(request.permissions()::maySeeTopic);

@@ -3,6 +3,7 @@ package io.tidemark.lake;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.Sha256;
 import io.tidemark.layout.RowRemoval;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.StoredTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -186,7 +187,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         List<?> headers = row.get(TableSchema.positionOf(HEADERS, schema), List.class);
         return headers.stream()
                 .map(StructLike.class::cast)
-                .filter(header -> "__dlq.errors.topic".equals(header.get(0, String.class)))
+                .filter(header -> DeadLetterNames.QUEUE_ORIGIN_HEADER.equals(header.get(0, String.class)))
                 .flatMap(header -> Stream.ofNullable(header.get(1, ByteBuffer.class)))
                 .map(name -> StandardCharsets.UTF_8.decode(name.duplicate()).toString())
                 .reduce(stored.topic().value(), (earlier, later) -> later);

@@ -16,6 +16,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -36,7 +37,7 @@ import java.util.function.Predicate;
  */
 public final class DeadLetterTopics {
     private static final String HEADER_PREFIX = "tidemark-";
-    private static final String TOPIC = HEADER_PREFIX + "topic";
+    private static final String TOPIC = DeadLetterNames.SUBSCRIPTION_ORIGIN_HEADER;
     private static final String TOPIC_ID = HEADER_PREFIX + "topic-id";
     private static final String PARTITION = HEADER_PREFIX + "partition";
     private static final String OFFSET = HEADER_PREFIX + "offset";
@@ -66,13 +67,9 @@ public final class DeadLetterTopics {
         this.produce = produce;
     }
 
-    static boolean isDeadLetterTopic(TopicName topic) {
-        return topic.value().endsWith(RedriveStore.DEAD_LETTER_SUFFIX);
-    }
-
     /** Returns the name of the topic for the dead letters of a subscription, or INVALID_REQUEST if it is too long. */
     static ResultOrError<TopicName> topicOf(TopicName topic, SubscriptionName subscription) {
-        String name = RedriveStore.deadLetterTopic(topic, subscription);
+        String name = DeadLetterNames.forSubscription(topic.value(), subscription.value());
         if (name.length() <= TopicName.MAX_LENGTH) {
             return ResultOrError.of(new TopicName(name));
         }

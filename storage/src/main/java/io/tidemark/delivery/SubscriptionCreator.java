@@ -10,6 +10,7 @@ import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
@@ -169,7 +170,7 @@ public record SubscriptionCreator(
 
     private static ResultOrError<Optional<TopicName>> deadLetterName(
             SubscriptionRequest request, SubscriptionName name) {
-        boolean isForDeadLetters = DeadLetterTopics.isDeadLetterTopic(request.topic());
+        boolean isForDeadLetters = DeadLetterNames.isForSubscription(request.topic().value());
         if (isForDeadLetters && request.deadLetters().orElse(false)) {
             return refused("This is a dead-letter topic. Its subscriptions cannot have dead letters.");
         }

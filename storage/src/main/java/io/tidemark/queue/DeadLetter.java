@@ -5,6 +5,7 @@ import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * @param timestampMs that of its record; that of the letter, if a release before 0.7.0 has written it
  */
 public record DeadLetter(StoredRecord stored, int partition, long offset, long timestampMs, int deliveries) {
-    private static final String PREFIX = DeadLetterWriter.HEADER_PREFIX;
+    private static final String PREFIX = DeadLetterNames.QUEUE_HEADER_PREFIX;
     private static final String DELIVERIES = PREFIX + "delivery.count";
     private static final String MESSAGE = PREFIX + "message";
 
@@ -36,7 +37,7 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
                 .map(topic.id().toString()::equals)
                 .orElse(record.timestampMs() >= topic.createdAt().toEpochMilli());
         if (!isOfThisTopic
-                || !topic.name().value().equals(headers.get(PREFIX + "topic"))
+                || !topic.name().value().equals(headers.get(DeadLetterNames.QUEUE_ORIGIN_HEADER))
                 || !group.value().equals(headers.get(PREFIX + "group"))) {
             return Optional.empty();
         }

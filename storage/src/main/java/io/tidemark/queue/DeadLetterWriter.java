@@ -16,6 +16,7 @@ import io.tidemark.range.RangeRecord;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +32,6 @@ import org.slf4j.LoggerFactory;
  * letter can be doubled, but it is lost only if its record is deleted first.
  */
 record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTopics topics, StoreClock clock) {
-    static final String HEADER_PREFIX = "__dlq.errors.";
-
     /** A request copies this much of a lease. The rest waits for the next taker. */
     private static final int PAGE_BYTES = 4 << 20;
 
@@ -125,7 +124,7 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
                                 ? "The record has reached the delivery limit."
                                 : "A worker has rejected the record.");
         List<RecordHeader> headers = new ArrayList<>(content.headers());
-        headers.removeIf(header -> header.name().startsWith(HEADER_PREFIX));
+        headers.removeIf(header -> header.name().startsWith(DeadLetterNames.QUEUE_HEADER_PREFIX));
         headers.add(header("topic", queue.topic().name()));
         headers.add(header("partition", partition.number()));
         headers.add(header("offset", offset));
@@ -138,6 +137,6 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
     }
 
     private static RecordHeader header(String name, Object value) {
-        return new RecordHeader(HEADER_PREFIX + name, Optional.of(Bytes.utf8(value.toString())));
+        return new RecordHeader(DeadLetterNames.QUEUE_HEADER_PREFIX + name, Optional.of(Bytes.utf8(value.toString())));
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.log.PartitionFetcher;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -62,7 +63,7 @@ final class LetterCounter {
             count++;
         } else {
             isShared |= record.headers().stream()
-                    .anyMatch(header -> header.name().startsWith(DeadLetterWriter.HEADER_PREFIX));
+                    .anyMatch(header -> header.name().startsWith(DeadLetterNames.QUEUE_HEADER_PREFIX));
         }
         return true;
     }

@@ -20,6 +20,7 @@ import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
@@ -53,7 +54,6 @@ public final class QueueAdmin {
 
     private static final int TOPICS_AT_ONCE = 8;
 
-    private static final String DEAD_LETTER_PREFIX = "dlq.";
     private static final Set<KafkaError> GONE =
             Set.of(KafkaError.RESOURCE_NOT_FOUND, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
 
@@ -101,7 +101,7 @@ public final class QueueAdmin {
     /** Returns the configs that give a group dead letters with content, in the topic {@code dlq.<group id>}. */
     public static List<TopicConfigChange> deadLetterDefaults(GroupId group) {
         return List.of(
-                TopicConfigChange.set(GroupConfigKey.DEAD_LETTER_TOPIC.configName(), DEAD_LETTER_PREFIX + group),
+                TopicConfigChange.set(GroupConfigKey.DEAD_LETTER_TOPIC.configName(), DeadLetterNames.forGroup(group.value())),
                 TopicConfigChange.set(GroupConfigKey.DEAD_LETTER_COPY.configName(), "true"));
     }
 

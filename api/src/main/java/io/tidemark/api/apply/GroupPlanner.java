@@ -9,6 +9,7 @@ import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.queue.group.GroupId;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,7 +90,7 @@ final class GroupPlanner {
         boolean hasLetters = !set.getOrDefault(LETTERS, "").isEmpty();
         boolean wantsLetters = wanted.path("dead_letters").asBoolean(hasLetters);
         if (wantsLetters != hasLetters) {
-            changes.put(LETTERS, wantsLetters ? "dlq." + queue.name() : "");
+            changes.put(LETTERS, wantsLetters ? DeadLetterNames.forGroup(queue.name()) : "");
         }
         boolean getsLetters = wantsLetters && !hasLetters;
         if (getsLetters && !set.containsKey(GroupConfigKey.DEAD_LETTER_COPY.configName())) {
@@ -111,7 +112,7 @@ final class GroupPlanner {
         planned.add(topic);
         Stream<String> topics =
                 Stream.concat(planned.stream(), api.topicsWithQueueOf(queue.name()).orElse(List.of()).stream());
-        String byDefault = settings(queue).path("dead_letters").asBoolean(true) ? "dlq." + queue.name() : "";
+        String byDefault = settings(queue).path("dead_letters").asBoolean(true) ? DeadLetterNames.forGroup(queue.name()) : "";
         // If the caller may not see the configs, the PUT decides.
         String letters =
                 ClusterView.unlessDenied(() -> configsOf(queue).getOrDefault(LETTERS, byDefault), denial -> "");

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.queue.QueueAdmin;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
         for (Entry entry : topic.subscriptions()) {
             ObjectNode defaults = SUBSCRIPTION_DEFAULTS
                     .<ObjectNode>deepCopy()
-                    .put("dead_letters", !topic.name().endsWith(".dead"));
+                    .put("dead_letters", !DeadLetterNames.isForSubscription(topic.name()));
             lines.add(() -> line(
                     entry,
                     List.of(() -> settings(entry, api.find(entry.path()), Entry.SUBSCRIPTION_SETTINGS, defaults))));
@@ -65,7 +66,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
         Map<String, String> set = api.ownConfigs(topic.path());
         set.keySet().removeAll(topic.map("configs").keySet());
         Map<String, String> defaults =
-                new HashMap<>(TopicPlanner.isForLetters(topic) ? DeadLetterTopics.CONFIGS : Map.of());
+                new HashMap<>(DeadLetterNames.isDeadLetterTopic(topic.name()) ? DeadLetterTopics.CONFIGS : Map.of());
         set.keySet()
                 .forEach(name -> TopicConfig.DEFAULTS
                         .described(name)

@@ -9,6 +9,7 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.Consent;
 import io.tidemark.delivery.DeadLetterTopics;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.HashMap;
@@ -57,7 +58,7 @@ final class TopicPlanner {
 
     private void create(Entry topic, Optional<Long> partitions, Map<String, String> configs) {
         // A queue or a subscription would create this topic so that no letter expires or is refused.
-        boolean isForLetters = isForLetters(topic);
+        boolean isForLetters = DeadLetterNames.isDeadLetterTopic(topic.name());
         if (isForLetters) {
             DeadLetterTopics.CONFIGS.forEach(configs::putIfAbsent);
         }
@@ -69,10 +70,6 @@ final class TopicPlanner {
         String change = "create, partitions " + valid.path("partitions_count")
                 + (configs.isEmpty() ? "" : ", configs " + configs);
         plan.add(Phase.TOPIC, topic, change, "POST", "/topics", body);
-    }
-
-    static boolean isForLetters(Entry topic) {
-        return topic.name().startsWith("dlq.") || topic.name().endsWith(".dead");
     }
 
     private void configure(Entry topic, Map<String, String> configs, boolean grows) {

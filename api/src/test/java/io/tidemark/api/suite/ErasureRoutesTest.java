@@ -129,7 +129,7 @@ abstract class ErasureRoutesTest {
 
     @Test
     void copiesNameTheTopicsThatCanHaveLetters() {
-        Stream.of("orders.mail.dead", "orders2.mail.dead", "orders.dead")
+        Stream.of("orders.mail.dead", "orders2.mail.dead", "orders.eu.mail.dead", "orders.dead")
                 .forEach(name -> env.create(name, 1, Map.of()));
 
         assertThat(ok(api.get(ORDERS + "/copies")))

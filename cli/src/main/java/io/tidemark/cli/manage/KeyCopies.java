@@ -7,6 +7,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.common.Bytes;
+import io.tidemark.topic.DeadLetterNames;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,7 +84,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 }
                 failures.addAll(leftovers);
                 for (String name : tables) {
-                    if (!names.contains(name) && isOfSubscription(name)) {
+                    if (!names.contains(name) && DeadLetterNames.descendsFrom(name, topic)) {
                         failures.add("The key can stay in the table of the deleted topic " + name
                                 + ". Drop that table, or create that topic again. Then repeat this command.");
                     } else if (isShared(name)) {
@@ -124,7 +125,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             if (hasOurs && !others.isEmpty()) {
                 throw new CommandFailure("It also has records from " + String.join(", ", others) + " there.");
             }
-            boolean isOurs = !origins.isEmpty() || isOfSubscription(name);
+            boolean isOurs = !origins.isEmpty() || DeadLetterNames.descendsFrom(name, topic);
             origins.values().removeIf(Set::isEmpty);
             isCopy.set(hasOurs || (isOurs && origins.isEmpty()));
         });
@@ -133,11 +134,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
 
     /** The table of such a topic can have letters of any topic, also those that its own topic has lost. */
     private boolean isShared(String name) {
-        return name.startsWith("dlq.") && !name.equals(topic) && !isOfSubscription(name);
-    }
-
-    private boolean isOfSubscription(String name) {
-        return name.matches(Pattern.quote(topic) + "(\\.[^.]+\\.dead)+");
+        return DeadLetterNames.isForQueues(name) && !name.equals(topic) && !DeadLetterNames.descendsFrom(name, topic);
     }
 
     /** Call this when the topic has its orders, which stop new letters. */

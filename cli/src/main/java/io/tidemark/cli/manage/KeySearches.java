@@ -10,6 +10,7 @@ import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.split.SplitPages;
 import io.tidemark.common.Bytes;
+import io.tidemark.topic.DeadLetterNames;
 import java.io.PrintWriter;
 import java.util.Base64;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 /** Runs the searches of {@code erase}, in splits once the API offers them, and shows their progress. Used by one thread. */
 final class KeySearches {
     private static final int PAGE_RECORDS = 5_000;
-    private static final List<String> ORIGINS = List.of("__dlq.errors.topic", "tidemark-topic");
+    private static final List<String> ORIGINS = List.of(DeadLetterNames.QUEUE_ORIGIN_HEADER, DeadLetterNames.SUBSCRIPTION_ORIGIN_HEADER);
 
     private final TopicPages pages;
     private final Progress line;

@@ -12,6 +12,7 @@ import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.records.ReplayOptions;
 import io.tidemark.common.Bytes;
+import io.tidemark.topic.DeadLetterNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -289,7 +290,7 @@ public final class SubscriptionsCommand implements Runnable {
         });
         if (sum(done, "dead_letters") + sum(done, "skipped") > 0) {
             throw new CommandFailure("The replay has ended, but has left records out. New dead letters in "
-                    + owner.topic + "." + owner.name + ".dead: " + sum(done, "dead_letters")
+                    + DeadLetterNames.forSubscription(owner.topic, owner.name) + ": " + sum(done, "dead_letters")
                     + ". Offsets that were deleted first: " + sum(done, "skipped") + ".");
         }
         long handled = done.at("/replay/handled").asLong();
@@ -304,8 +305,8 @@ public final class SubscriptionsCommand implements Runnable {
     void delete(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");
-        if (!name.topic.endsWith(".dead") && !name.name.endsWith("-replay")) {
-            listing.summarize("Its dead letters, if any, stay in the topic " + name.topic + "." + name.name + ".dead.");
+        if (!DeadLetterNames.isForSubscription(name.topic) && !name.name.endsWith("-replay")) {
+            listing.summarize("Its dead letters, if any, stay in the topic " + DeadLetterNames.forSubscription(name.topic, name.name) + ".");
         }
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.RegistryClient;
+import io.tidemark.topic.DeadLetterNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,7 +20,7 @@ final class TopicLeftovers {
     /** Call this before the deletion, which takes the subscriptions and queues along. */
     static List<String> of(String topic, ApiClient api, RegistryClient registry) {
         Supplier<Stream<String>> ofSubscriptions = () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
-                .map(found -> topic + "." + found.path("subscription_name").asText() + ".dead");
+                .map(found -> DeadLetterNames.forSubscription(topic, found.path("subscription_name").asText()));
         Supplier<Stream<String>> ofQueues = () -> QueuesCommand.read(api, Optional.of(topic)).stream()
                 .map(queue -> queue.path("dead_letter_topic").asText(""));
         return Stream.of(

@@ -6,6 +6,7 @@ import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
@@ -26,20 +27,10 @@ public final class RedriveStore {
     /** The name of each redrive. Users cannot choose it. */
     public static final SubscriptionName NAME = new SubscriptionName("redrive");
 
-    public static final String DEAD_LETTER_SUFFIX = ".dead";
-
-    private static final Pattern DEAD_LETTER_TOPIC =
-            Pattern.compile("(.+)\\.([^.]+)" + Pattern.quote(DEAD_LETTER_SUFFIX));
-
     private final ItemStore items;
 
     RedriveStore(ItemStore items) {
         this.items = items;
-    }
-
-    /** Returns the name of the topic for the dead letters of a subscription. It can be too long for a topic. */
-    public static String deadLetterTopic(TopicName topic, SubscriptionName owner) {
-        return topic + "." + owner + DEAD_LETTER_SUFFIX;
     }
 
     /** Returns the redrive that a subscription needs for this topic of dead letters. Stores nothing. */
@@ -52,21 +43,24 @@ public final class RedriveStore {
 
     /** Returns the redrive of a subscription, also if the subscription has turned its dead letters off since. */
     Optional<Subscription> of(TopicName topic, SubscriptionName owner) {
-        return liveTopic(deadLetterTopic(topic, owner)).flatMap(letters -> find(letters, NAME));
+        return liveTopic(DeadLetterNames.forSubscription(topic.value(), owner.value())).flatMap(letters -> find(letters, NAME));
     }
 
     /** Returns the topic whose records a subscription sends. For a redrive, that is the topic of its owner. */
     public static TopicName sourceOf(Subscription subscription) {
-        Matcher names = DEAD_LETTER_TOPIC.matcher(subscription.topic().value());
-        return subscription.isRedrive() && names.matches() ? new TopicName(names.group(1)) : subscription.topic();
+        if (!subscription.isRedrive()) {
+            return subscription.topic();
+        }
+        return DeadLetterNames.ownerOf(subscription.topic().value())
+                .map(owner -> new TopicName(owner.topic()))
+                .orElse(subscription.topic());
     }
 
     /** Returns empty if the owner or its topic was deleted. */
     Optional<Subscription> ownerOf(Subscription redrive) {
-        Matcher names = DEAD_LETTER_TOPIC.matcher(redrive.topic().value());
-        return names.matches()
-                ? liveTopic(names.group(1)).flatMap(topic -> find(topic, new SubscriptionName(names.group(2))))
-                : Optional.empty();
+        return DeadLetterNames.ownerOf(redrive.topic().value())
+                .flatMap(owner -> liveTopic(owner.topic())
+                        .flatMap(topic -> find(topic, new SubscriptionName(owner.subscription()))));
     }
 
     /**
@@ -74,7 +68,7 @@ public final class RedriveStore {
      * delivery. After a crash in between, the item still shows that the deletion is not complete.
      */
     void deleteOf(TopicName topic, SubscriptionName owner) {
-        liveTopic(deadLetterTopic(topic, owner))
+        liveTopic(DeadLetterNames.forSubscription(topic.value(), owner.value()))
                 .filter(letters -> items.get(Subscription.key(letters, NAME)).isPresent())
                 .ifPresent(this::delete);
     }

@@ -25,7 +25,7 @@ public enum GroupConfigKey {
             "Whether a dead letter has the key and the value of its record."),
     DEAD_LETTER_TOPIC(
             "errors.deadletterqueue.topic.name",
-            new DeadLetterTopicName(),
+            new DeadLetterTopicType(),
             "",
             "The topic for the records that the queues of the group give up."),
     SHARE_ASSIGNMENT_INTERVAL("share.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),

@@ -1,0 +1,78 @@
+package io.tidemark.topic;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Builds and recognizes the names of dead-letter topics, and names the headers that say where a dead letter came from.
+ *
+ * <p>A subscription's topic is {@code TOPIC.SUBSCRIPTION.dead}, so its name identifies its owner. A queue's topic can
+ * have any name that begins with {@code dlq.}, so only the headers of its records identify their source. ACLs and the
+ * IAM policies of the Terraform module rely on both forms.
+ *
+ * <p>The methods take and return strings, because a name that they build can be too long for a {@link TopicName}.
+ */
+public final class DeadLetterNames {
+    public static final String QUEUE_PREFIX = "dlq.";
+
+    /** The prefix of the headers that a queue adds to a dead letter, as in KIP-1191. */
+    public static final String QUEUE_HEADER_PREFIX = "__dlq.errors.";
+
+    /** The header that names the source topic of a queue's dead letter. */
+    public static final String QUEUE_ORIGIN_HEADER = QUEUE_HEADER_PREFIX + "topic";
+
+    /** The header that names the source topic of a subscription's dead letter. */
+    public static final String SUBSCRIPTION_ORIGIN_HEADER = "tidemark-topic";
+
+    private static final String SUBSCRIPTION_SUFFIX = ".dead";
+    /** A topic name can contain dots, but a subscription name cannot. */
+    private static final Pattern OF_SUBSCRIPTION = Pattern.compile("(.+)\\.([^.]+)" + Pattern.quote(SUBSCRIPTION_SUFFIX));
+
+    /** The subscription that writes to a dead-letter topic. */
+    public record Owner(String topic, String subscription) {}
+
+    private DeadLetterNames() {}
+
+    /** Returns the default dead-letter topic of a group's queue. */
+    public static String forGroup(String group) {
+        return QUEUE_PREFIX + group;
+    }
+
+    public static String forSubscription(String topic, String subscription) {
+        return topic + "." + subscription + SUBSCRIPTION_SUFFIX;
+    }
+
+    public static boolean isForQueues(String name) {
+        return name.startsWith(QUEUE_PREFIX);
+    }
+
+    public static boolean isForSubscription(String name) {
+        return name.endsWith(SUBSCRIPTION_SUFFIX);
+    }
+
+    public static boolean isDeadLetterTopic(String name) {
+        return isForQueues(name) || isForSubscription(name);
+    }
+
+    /** Reverses {@link #forSubscription}. Returns empty for any other name. */
+    public static Optional<Owner> ownerOf(String name) {
+        Matcher parts = OF_SUBSCRIPTION.matcher(name);
+        return parts.matches() ? Optional.of(new Owner(parts.group(1), parts.group(2))) : Optional.empty();
+    }
+
+    /**
+     * Returns whether {@code name} belongs to a subscription of {@code topic}. A dead-letter topic can have subscriptions
+     * too, so this also holds for {@code orders.billing.dead.alerts.dead} and {@code orders}.
+     */
+    public static boolean descendsFrom(String name, String topic) {
+        return ownerOf(name)
+                .map(owner -> owner.topic().equals(topic) || descendsFrom(owner.topic(), topic))
+                .orElse(false);
+    }
+
+    /** Returns whether the topic {@code name} can contain dead letters with records of {@code topic}. */
+    public static boolean canHoldRecordsOf(String name, String topic) {
+        return isForQueues(name) || descendsFrom(name, topic);
+    }
+}
