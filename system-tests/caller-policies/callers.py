@@ -384,7 +384,7 @@ class Refusals(Job):
         for command, refused in {
             "topics delete orders --yes": "DELETE /topics/orders",
             "topics trim orders --before now --yes": "POST /topics/orders/records:delete",
-            "erase orders --key k --history --yes": "POST /topics/orders/keys:erase",
+            "erase orders --key k --yes": "POST /topics/orders/keys:erase",
             "topics configure orders retention.ms=1d": "POST /topics/orders/configs:alter",
             "write orders2 tea": "POST /topics/orders2/records",
             "histogram orders.dead --grep secret": "GET /topics/orders.dead/histogram",

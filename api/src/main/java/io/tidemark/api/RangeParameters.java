@@ -63,14 +63,12 @@ final class RangeParameters {
             Optional<ZoneId> zone,
             Function<RangeSelection, ApiReply> answer) {
         Optional<IsolationLevel> named = parameters.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS);
-        // Notes of loads hold tokens for their own topic. Each release must accept them, also after a way back.
-        boolean isNotes = request.topic().value().equals("tidemark-loads");
         try {
             return answer.apply(selection(
                     request,
                     parameters,
                     zone,
-                    named.orElse(isNotes ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED)));
+                    named.orElse(IsolationLevel.READ_COMMITTED)));
         } catch (HttpErrorException first) {
             if (named.isPresent() || !refusesToken(first)) {
                 throw first;

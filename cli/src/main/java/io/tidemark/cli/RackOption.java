@@ -22,7 +22,6 @@ final class RackOption {
     private static final int METADATA_TIMEOUT_MS = 5_000;
     private static final Pattern NAME = Pattern.compile("\\p{Graph}{1,64}");
 
-    // The Terraform module sets the variable. An earlier release ignores it, but would refuse the option.
     @Option(
             names = "--rack",
             paramLabel = "ZONE",

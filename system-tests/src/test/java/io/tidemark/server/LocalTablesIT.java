@@ -100,7 +100,7 @@ final class LocalTablesIT {
             run("tables", "pause", "people", "--yes");
             run("topics", "trim", "people", "-p", "0", "-o", "3", "--yes");
 
-            CommandResult erased = result("erase", "people", "--key", "ann", "--history", "--yes");
+            CommandResult erased = result("erase", "people", "--key", "ann", "--yes");
             maintain();
 
             assertThat(erased.status()).as(erased.err()).isZero();

@@ -65,10 +65,6 @@ public final class EraseCommand implements Callable<Integer> {
     @Option(names = "--key-base64", paramLabel = "BYTES", description = "a key that is no text, or has a schema")
     Optional<String> base64 = Optional.empty();
 
-    /** Has no effect, because each erasure removes the history. Scripts for 0.11.0 give it. */
-    @Option(names = "--history", hidden = true)
-    boolean history;
-
     @Mixin
     Confirmation confirmation;
 

@@ -38,7 +38,7 @@ final class SeekOptions {
         return body;
     }
 
-    /** The request names no distance, so it can be repeated. An API without consent refuses its validate_only. */
+    /** The request names no distance, so it can be repeated. */
     void run(ApiClient api, String path, ObjectNode body, String noun, Listing listing) {
         JsonNode answer;
         try {

@@ -107,7 +107,7 @@ class CommandLoginIT {
         List<String> letters = List.of("dlq.seen", "dlq.secret");
         letters.forEach(name -> admin.createTopic(name, Optional.empty(), Map.of()));
 
-        String printed = runAs("dpo", "erase salaries -k ann --history -y");
+        String printed = runAs("dpo", "erase salaries -k ann -y");
 
         for (String name : letters) {
             runAs(ADMIN, "topics delete --yes " + name);

@@ -97,7 +97,7 @@ final class LoadAfterErasureIT {
 
     /** Afterwards the tombstone is gone too. */
     private void erase(String key) {
-        run("erase", rig.topic(), "--key=" + key, "--history", "--yes");
+        run("erase", rig.topic(), "--key=" + key, "--yes");
         for (int day = 0; day < 3; day++) {
             log.passes(Duration.ofHours(25));
             log.runDue(new FaultInjector());

@@ -274,13 +274,13 @@ final class EraseCommandIT {
             Stream.of(0, 2).forEach(partition -> run("secret\n", "write TOPIC -k k -p " + partition));
             run("", "write TOPIC --tombstone -k k -p 2");
 
-            assertThat(run("y\n", "erase TOPIC -k k --history").err())
+            assertThat(run("y\n", "erase TOPIC -k k").err())
                     .containsSubsequence(
                             "consumers and workers will get one record without a value",
                             "Erase 3 records",
                             "each of these partitions: [0, 2].",
                             "values are gone by");
-            assertThat(run("", "erase TOPIC -k k --history").err())
+            assertThat(run("", "erase TOPIC -k k").err())
                     .contains("tombstone already: [0, 2].")
                     .doesNotContain("Wrote");
             assertThat(run("", "topics describe TOPIC").out()).contains("\"erasing\":1,\"tombstones\":0");
@@ -299,7 +299,7 @@ final class EraseCommandIT {
         run("", "topics create TOPIC -p 1 delete.retention.ms=0");
         run("", "write TOPIC stays -k other");
         run("secret\nsecret\n", "write TOPIC -k k");
-        run("", "erase TOPIC -k k --history -y");
+        run("", "erase TOPIC -k k -y");
         SERVER.runMaintenance();
 
         TopicPartition partition = new TopicPartition(topic, 0);
@@ -364,9 +364,9 @@ final class EraseCommandIT {
             compact | -y                  | 2 | give either
             compact | -k j -k k -y        | 2 | --key is given more than once
             delete  | --key k             | 1 | A script needs --yes
-            delete  | --key k --history   | 1 | A script needs --yes
-            delete  | -k K --history -y   | 0 | No record of
-            delete  | -k base64:aw== --history -y | 1 | --key=k --url
+            delete  | --key k   | 1 | A script needs --yes
+            delete  | -k K -y   | 0 | No record of
+            delete  | -k base64:aw== -y | 1 | --key=k --url
             """)
     void nothingIsWrittenWithoutConsentOrMatch(String policy, String options, int status, String message) {
         run("", "topics create TOPIC -p 3 cleanup.policy=" + policy);

@@ -65,7 +65,7 @@ final class EraseCopiesIT {
 
         assertThat(result("erase TOPIC -k KEY").err())
                 .contains("Erase the key's dead letters in dlq." + topic + "-g?", "A script needs --yes");
-        run("erase TOPIC -k KEY --history -y");
+        run("erase TOPIC -k KEY -y");
         assertThat(run("erase TOPIC -k KEY").err()).doesNotContain("dlq.");
         SERVER.runMaintenance();
 
@@ -78,7 +78,7 @@ final class EraseCopiesIT {
         run("topics create TOPIC -p 1");
         run("queues create TOPIC TOPIC-g");
         run("write TOPIC secret -k KEY");
-        run("erase TOPIC -k KEY --history -y");
+        run("erase TOPIC -k KEY -y");
         run("write TOPIC back -k KEY");
 
         rejectAll("TOPIC", "TOPIC-g");
@@ -94,7 +94,7 @@ final class EraseCopiesIT {
         rejectAll("dlq.TOPIC-g", "TOPIC-a");
         assertThat(values("dlq.TOPIC-a")).contains("secret");
 
-        run("erase TOPIC -k KEY --history -y");
+        run("erase TOPIC -k KEY -y");
         SERVER.runMaintenance();
 
         assertThat(values("dlq.TOPIC-a")).containsExactly("stays");
@@ -108,7 +108,7 @@ final class EraseCopiesIT {
         writeLetter("TOPIC.billing.dead", "tidemark-topic", "TOPIC");
         writeLetter("TOPIC.eu.billing.dead", "tidemark-topic", "TOPIC.eu");
 
-        run("erase TOPIC -k KEY --history -y");
+        run("erase TOPIC -k KEY -y");
         SERVER.runMaintenance();
 
         assertThat(values("dlq.TOPIC-g")).containsExactly("stays");
@@ -123,7 +123,7 @@ final class EraseCopiesIT {
         createWithLetters("TOPIC", "TOPIC-g");
         run("write dlq.TOPIC-g theirs -k KEY --header __dlq.errors.topic=invoices");
 
-        CommandResult result = result("erase TOPIC -k KEY --history -y");
+        CommandResult result = result("erase TOPIC -k KEY -y");
         SERVER.runMaintenance();
 
         assertThat(result.status()).isOne();

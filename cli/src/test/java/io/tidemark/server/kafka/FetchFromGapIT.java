@@ -46,7 +46,7 @@ final class FetchFromGapIT {
     void eraseTheMiddleAndTheEnd() {
         run("topics create TOPIC -p 2 delete.retention.ms=0");
         List.of("a", "b", "c").forEach(key -> run("write TOPIC v -p 0 -k " + key));
-        run("erase TOPIC -k b --history -y");
+        run("erase TOPIC -k b -y");
         SERVER.runMaintenance();
     }
 

@@ -102,7 +102,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private final GroupBudgets groupMemory;
 
     /** Is always empty. Its metrics stay, because dashboards may name them. */
-    private final MemoryBudget heldRequests;
 
     private KafkaServer(
             ServerSocketChannel socket,
@@ -117,7 +116,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.socket = socket;
         this.fetchMemory =
                 new MemoryBudget("kafka_fetched_records", limits.heap().fetchedRecordsBytes());
-        this.heldRequests = new MemoryBudget("kafka_held_requests", limits.maxReceivedBytes() / 4);
         this.groupMemory = new GroupBudgets(
                 limits.heap().newBudget(ServerPool.COMMITTED_OFFSETS),
                 limits.heap().newBudget(ServerPool.GROUP_MEMBERS));
@@ -342,7 +340,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     public List<MemoryBudget> memory() {
         List<MemoryBudget> all = new ArrayList<>(connections.memory());
         all.add(fetchMemory);
-        all.add(heldRequests);
         all.add(groupMemory.offsets());
         all.add(groupMemory.members());
         return all;

@@ -79,14 +79,10 @@ class StartScriptIT {
         Path script = smallClone(directory);
         List<String> command = List.of(script.toString(), "local");
 
-        Path leftByTheLastRelease = script.resolveSibling("server/target/local/classes/io/tidemark/store");
-        Files.createDirectories(leftByTheLastRelease);
-
         writeMain(script, "System.out.println(\"first\");");
         assertThat(run(command, JAVA).out())
                 .containsSubsequence("building with Maven", "/9] Tidemark storage\n", "/9] Tidemark commands\n")
                 .endsWith(" s\nfirst\n");
-        assertThat(leftByTheLastRelease).doesNotExist();
         assertThat(run(command, JAVA)).isEqualTo(new ScriptResult(0, "first\n"));
         assertThat(librariesIn(script.resolveSibling("server/target/local")))
                 .isNotEmpty()
