@@ -4054,6 +4054,7 @@ components:
         | name | meaning |
         |---|---|
         | UNKNOWN_FIELD | this release does not know the `field` of the body |
+        | UNKNOWN_TIME_ZONE | the `zone` is neither an offset nor a time zone that this release knows |
         | TOO_MANY_RECORDS | send the same records in smaller requests |
         | TOO_LARGE | a single record, or a batch of Kafka, is too large |
         | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records, or with `content_differs` for other content |
@@ -4089,7 +4090,8 @@ components:
           $ref: "#/components/schemas/KafkaError"
         kafka_error_code: {type: integer}
         error_name: {$ref: "#/components/schemas/ErrorName"}
-        field: {type: string, description: only with UNKNOWN_FIELD and DECIMAL_MARK_NEEDED}
+        field: {type: string, description: "only with UNKNOWN_FIELD and DECIMAL_MARK_NEEDED, or as `key` or `value` with a `reason`"}
+        reason: {type: string, description: "only if the key or the value of a record is invalid: the message without the record's position"}
         value: {type: string, description: only with DECIMAL_MARK_NEEDED}
         needs:
           description: only with CONSENT_NEEDED
@@ -4100,6 +4102,16 @@ components:
             properties:
               allow: {$ref: "#/components/schemas/Consent"}
               reason: {type: string, description: a sentence for the user}
+              change:
+                description: only for a config. It has the parts of the reason.
+                type: object
+                required: [config, before, after, deletes]
+                properties:
+                  config: {type: string}
+                  before: {type: string}
+                  after: {type: string}
+                  deletes: {type: string, description: "what the change can delete, in words"}
+                additionalProperties: false
             additionalProperties: false
         error: {type: object, description: "only below `/iceberg`: the error in the form of Iceberg"}
         partition_id: {type: integer, format: int32, description: "only from the check of a `condition`, with `offset`"}

@@ -7,7 +7,8 @@ import { ask } from './dialog.js';
 import { h } from './dom.js';
 import { configText } from './units.js';
 
-/** @typedef {{allow: string, reason: string}} Need */
+/** @typedef {{config: string, before: string, after: string, deletes: string}} ConfigChange */
+/** @typedef {{allow: string, reason: string, change?: ConfigChange}} Need */
 
 /** @type {(topic: string, data: Array<{name: string, value?: string, operation?: string}>) => Promise<unknown>} */
 export const alterConfigs = (topic, data) => withConsent(
@@ -32,19 +33,20 @@ function withConsent(send, allow = []) {
   });
 }
 
-/**
- * The API names a change as in "retention.ms -1 -> 604800000".
- *
- * @type {(reason: string) => string}
- */
-const inWords = (reason) => reason.replace(/^(\S+) (.*?) -> (.*?)(?= can)/,
-  (_, name, before, after) => `Changing ${name} from ${configText(name, before) || 'empty'} to ${configText(name, after) || 'empty'}`);
+/** @type {(need: Need) => string} */
+function inWords({ reason, change }) {
+  if (!change) {
+    return reason;
+  }
+  const [before, after] = [change.before, change.after].map((value) => configText(change.config, value) || 'empty');
+  return `Changing ${change.config} from ${before} to ${after} can delete ${change.deletes}.`;
+}
 
 /** @type {(needs: Need[]) => Promise<boolean>} */
 const agrees = (needs) => new Promise((answer) => {
   const confirm = ask({
     title: 'This cannot be undone. Go on?',
-    content: needs.map((need) => h('p', {}, inWords(need.reason))),
+    content: needs.map((need) => h('p', {}, inWords(need))),
     verb: 'Go on',
     isDangerous: true,
     change: async () => {

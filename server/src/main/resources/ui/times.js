@@ -96,7 +96,7 @@ export class Count {
         return;
       }
     } catch (error) {
-      if (!by || !/^The query parameter "?zone\b/.test(error.message)) {
+      if (!by || error.errorName !== 'UNKNOWN_TIME_ZONE') {
         throw error;
       }
     }

@@ -71,10 +71,10 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
             return new NewPayload(Optional.of(encoded), schema.description());
         } catch (SchemaException e) {
             if (e.error() == SchemaError.NO_SUBJECT && choice.isImplicit()) {
-                throw HttpErrorException.badRequest(where + ": type is missing, and the subject "
+                throw HttpErrorException.at(where, "type is missing, and the subject "
                         + choice.part().subjectOf(request.topic()) + " has no schema. Give BINARY, STRING or JSON.");
             }
-            throw e.error().exception(where + ": " + e.getMessage());
+            throw HttpErrorException.at(e.error().code(), where, e.getMessage());
         }
     }
 
@@ -82,8 +82,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         try {
             return schema.encoder().encode(json);
         } catch (MisfitException e) {
-            throw HttpErrorException.badRequest(
-                    where + ": data does not fit schema " + schema.id() + ": " + e.getMessage());
+            throw HttpErrorException.at(where, "data does not fit schema " + schema.id() + ": " + e.getMessage());
         }
     }
 
@@ -102,8 +101,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         RegisteredSchema schema = byId(id);
         String type = SchemaChoice.nameOf(schema.type());
         if (choice.type().filter(wanted -> wanted != schema.type()).isPresent()) {
-            throw HttpErrorException.badRequest(
-                    where + ": type must be " + type + ", because schema " + id + " is one.");
+            throw HttpErrorException.at(where, "type must be " + type + ", because schema " + id + " is one.");
         }
         return new Chosen(
                 id,

@@ -136,7 +136,8 @@ final class RangeParameters {
             return ZoneNames.find(name);
         } catch (DateTimeException _) {
             throw parameters.invalid(
-                    "zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00");
+                    "zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00")
+.withFields(Map.of("error_name", ErrorName.UNKNOWN_TIME_ZONE.name()));
         }
     }
 }

@@ -92,8 +92,9 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
     }
 
     private Need need(Consent consent, String cause, TopicConfig after, String loss) {
-        String change = cause + " " + value(topic.config(), cause) + " -> " + value(after, cause);
-        return new Need(consent, change + " can delete " + loss + ".");
+        var change = new Consent.ConfigChange(cause, value(topic.config(), cause), value(after, cause), loss);
+        String reason = cause + " " + change.before() + " -> " + change.after() + " can delete " + loss + ".";
+        return new Need(consent, reason, Optional.of(change));
     }
 
     private static long limit(TopicConfig config, String name) {

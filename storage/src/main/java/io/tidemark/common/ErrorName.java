@@ -3,6 +3,7 @@ package io.tidemark.common;
 /** Tells apart errors that share a code. Clients get it as {@code error_name}. */
 public enum ErrorName {
     UNKNOWN_FIELD,
+    UNKNOWN_TIME_ZONE,
     /** Smaller requests with the same records can succeed. */
     TOO_MANY_RECORDS,
     TOO_LARGE,

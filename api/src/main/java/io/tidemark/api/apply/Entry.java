@@ -67,8 +67,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
             String where = (place.isEmpty() ? "" : place + ".") + kind + "." + ErrorTextShortener.text(key);
             // Such a name is safe in a path on each host.
             if (TopicName.parse(key) instanceof ResultOrError.Failure) {
-                throw HttpErrorException.badRequest(
-                        where + ": a name must have 1 to 249 letters of A-Z or a-z, digits, '.', '_' or '-'.");
+                throw HttpErrorException.at(where, "a name must have 1 to 249 letters of A-Z or a-z, digits, '.', '_' or '-'.");
             }
             children.add(new Entry(key, where, path + "/" + kind + "/" + key, JsonFieldReader.of(where, json, known)));
         });
@@ -121,7 +120,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
     }
 
     HttpErrorException refused(String reason) {
-        return HttpErrorException.badRequest(place + ": " + reason);
+        return HttpErrorException.at(place, reason);
     }
 
     /** Runs work whose error must name this entry. */
@@ -129,10 +128,22 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
         try {
             work.run();
         } catch (HttpErrorException e) {
-            String message = e.problem().message().replaceFirst("^The body: ", "");
-            throw message.startsWith(place)
-                    ? e
-                    : new HttpErrorException(new HttpError(e.problem().errorCode(), place + ": " + message));
+            throw named(e);
         }
+    }
+
+    private HttpErrorException named(HttpErrorException error) {
+        String reason = error.problem().message();
+        if (error.location().isPresent()) {
+            HttpErrorException.Location location = error.location().get();
+            if (location.where().startsWith(place)) {
+                return error;
+            }
+            // The user has written no request body. The entry stands for it.
+            if (location.where().equals(StrictJsonMapper.BODY)) {
+                reason = location.reason();
+            }
+        }
+        return HttpErrorException.at(error.problem().errorCode(), place, reason);
     }
 }

@@ -75,7 +75,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
     static Replay.Selection readReplay(String text) {
         JsonNode json = StrictJsonMapper.read(text);
         JsonFieldReader body = JsonFieldReader.of(
-                "The body",
+                StrictJsonMapper.BODY,
                 json,
                 List.of("from", "to", "key", "where", "where_ignore_case", "filters", "decimal_mark", "parse"));
         QueryParameters fields = QueryParameters.ofFields(body.texts("", "filters", "parse"));

@@ -1,6 +1,7 @@
 package io.tidemark.api.http;
 
 import io.tidemark.common.ErrorName;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,10 +11,34 @@ public final class HttpErrorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient HttpError problem;
+    private final transient Optional<Location> location;
+
+    /**
+     * The parts of a message of the form "where: reason". A caller that names the input differently builds its own
+     * message from them.
+     *
+     * @param where a part of the request, such as {@code Record 2, value}
+     */
+    public record Location(String where, String reason) {}
 
     public HttpErrorException(HttpError problem) {
+        this(problem, Optional.empty());
+    }
+
+    private HttpErrorException(HttpError problem, Optional<Location> location) {
         super(problem.message());
         this.problem = problem;
+        this.location = location;
+    }
+
+    /** Returns an exception with status 400 for an invalid part of a request. */
+    public static HttpErrorException at(String where, String reason) {
+        return at(40000, where, reason);
+    }
+
+    public static HttpErrorException at(int errorCode, String where, String reason) {
+        return new HttpErrorException(
+                new HttpError(errorCode, where + ": " + reason), Optional.of(new Location(where, reason)));
     }
 
     /** Returns an exception with status 400 for an invalid request. */
@@ -47,6 +72,19 @@ public final class HttpErrorException extends RuntimeException {
                 "What \"" + value + "\" in " + field + " means depends on the decimal mark."
                         + " Set decimal_mark to point for numbers such as 1,200.5, or to comma for 1.200,5.",
                 Map.of("error_name", ErrorName.DECIMAL_MARK_NEEDED.name(), "field", field, "value", value));
+    }
+
+    /** Returns a copy whose JSON has these fields too. */
+    public HttpErrorException withFields(Map<String, String> added) {
+        Map<String, Object> fields = new HashMap<>(problem.fields());
+        fields.putAll(added);
+        return new HttpErrorException(
+                new HttpError(problem.errorCode(), problem.message(), problem.refusal(), problem.headers(), fields),
+                location);
+    }
+
+    public Optional<Location> location() {
+        return location;
     }
 
     public HttpError problem() {

@@ -20,12 +20,14 @@ import java.io.StringWriter;
 final class JsonTreeReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+    private final String documentName;
     private final JsonParser parser;
     private final JsonFactory generators;
     private final boolean hasRecords;
     private int values;
 
-    JsonTreeReader(JsonParser parser, JsonFactory generators, boolean hasRecords) {
+    JsonTreeReader(String documentName, JsonParser parser, JsonFactory generators, boolean hasRecords) {
+        this.documentName = documentName;
         this.hasRecords = hasRecords;
         this.parser = parser;
         this.generators = generators;
@@ -39,7 +41,7 @@ final class JsonTreeReader {
     private JsonNode read(String name, boolean isInPayload) throws IOException {
         if (++values > HttpLimits.MAX_JSON_VALUES) {
             throw HttpErrorException.tooMany(
-                    "The body has more than " + HttpLimits.MAX_JSON_VALUES + " fields and list entries");
+                    documentName + " has more than " + HttpLimits.MAX_JSON_VALUES + " fields and list entries");
         }
         if (!parser.currentToken().isStructStart()) {
             return scalar();

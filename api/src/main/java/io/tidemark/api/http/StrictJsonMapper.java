@@ -30,6 +30,9 @@ import java.util.Map;
  * rounded.
  */
 public final class StrictJsonMapper {
+    /** What error messages call the body of a request. */
+    public static final String BODY = "The body";
+
     private static final int MAX_NUMBER_LENGTH = 1_000;
     private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -160,17 +163,22 @@ public final class StrictJsonMapper {
      * @throws HttpErrorException 400 if the body is anything else
      */
     public static JsonNode read(String text) {
-        return only(read(text, 1, /* hasRecords= */ false));
+        return readNamed(BODY, text);
+    }
+
+    /** Works like {@link #read} for a document that is no request body. Error messages begin with {@code name}. */
+    public static JsonNode readNamed(String name, String text) {
+        return only(name, read(name, text, 1, /* hasRecords= */ false));
     }
 
     /** Works like {@link #read} for a body with records. The data of each key and value becomes one node with its text. */
     public static JsonNode readWithRecords(String text) {
-        return only(readSeveral(text, 1));
+        return only(BODY, readSeveral(text, 1));
     }
 
-    private static JsonNode only(List<JsonNode> values) {
+    private static JsonNode only(String name, List<JsonNode> values) {
         if (values.isEmpty()) {
-            throw HttpErrorException.badRequest("The body is empty: send a JSON object.");
+            throw HttpErrorException.badRequest(name + " is empty: send a JSON object.");
         }
         return values.get(0);
     }
@@ -182,27 +190,27 @@ public final class StrictJsonMapper {
      * @throws HttpErrorException 400 if the text is not valid or has more than {@code max} values
      */
     public static List<JsonNode> readSeveral(String text, int max) {
-        return read(text, max, /* hasRecords= */ true);
+        return read(BODY, text, max, /* hasRecords= */ true);
     }
 
-    private static List<JsonNode> read(String text, int max, boolean hasRecords) {
+    private static List<JsonNode> read(String name, String text, int max, boolean hasRecords) {
         List<JsonNode> values = new ArrayList<>();
         try (JsonParser parser = MAPPER.createParser(text.startsWith("\ufeff") ? text.substring(1) : text)) {
-            JsonTreeReader trees = new JsonTreeReader(new SignedZeroParser(parser), MAPPER.getFactory(), hasRecords);
+            JsonTreeReader trees = new JsonTreeReader(name, new SignedZeroParser(parser), MAPPER.getFactory(), hasRecords);
             while (parser.nextToken() != null) {
                 if (values.size() == max) {
                     throw max == 1
-                            ? HttpErrorException.badRequest("The body has more than 1 JSON value.")
-                            : HttpErrorException.tooMany("The body has more than " + max + " JSON values");
+                            ? HttpErrorException.badRequest(name + " has more than 1 JSON value.")
+                            : HttpErrorException.tooMany(name + " has more than " + max + " JSON values");
                 }
                 values.add(trees.read());
             }
             return values;
         } catch (JsonProcessingException e) {
-            throw HttpErrorException.badRequest("The body is not valid JSON: " + reason(e));
+            throw HttpErrorException.badRequest(name + " is not valid JSON: " + reason(e));
         } catch (NumberFormatException | ArithmeticException e) {
             // The JSON parser throws these exceptions if the exponent of a number does not fit into 32 bits.
-            throw HttpErrorException.badRequest("The body has a number that is too large or too small to be read.");
+            throw HttpErrorException.badRequest(name + " has a number that is too large or too small to be read.");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -49,7 +49,7 @@ public final class JsonFieldReader {
 
     /** Works like {@link #of} for the whole body of a request. */
     public static JsonFieldReader ofBody(String text, List<String> known) {
-        return of("The body", StrictJsonMapper.read(text), known);
+        return of(StrictJsonMapper.BODY, StrictJsonMapper.read(text), known);
     }
 
     public Optional<JsonNode> value(String name) {
@@ -163,7 +163,7 @@ public final class JsonFieldReader {
     }
 
     public HttpErrorException invalid(String name, String reason) {
-        return HttpErrorException.badRequest(where + ": " + name + " " + reason + ".");
+        return HttpErrorException.at(where, name + " " + reason + ".");
     }
 
     private static boolean outside(long value, long min, long max) {

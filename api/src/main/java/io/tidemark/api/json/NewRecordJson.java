@@ -9,6 +9,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.schemas.record.RecordPart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -77,7 +78,14 @@ public record NewRecordJson(
 
     private static Optional<NewPayload> payload(
             JsonFieldReader record, String name, RecordPart part, NewPayload.Encoder encoder) {
-        return record.value(name).map(node -> NewPayload.read(part, record.at(name), node, encoder));
+        try {
+            return record.value(name).map(node -> NewPayload.read(part, record.at(name), node, encoder));
+        } catch (HttpErrorException e) {
+            // With these fields, a client can name the record in its own way, such as by its line in a file.
+            throw e.location()
+                    .map(location -> e.withFields(Map.of("field", name, "reason", location.reason())))
+                    .orElse(e);
+        }
     }
 
     private static Optional<Long> timestamp(JsonFieldReader record) {
@@ -112,8 +120,7 @@ public record NewRecordJson(
                 .map(base64 -> RecordDataFormat.base64(base64)
                         // Java's decoder does not ask for the padding, and so it would take most words.
                         .filter(any -> base64.length() % 4 == 0)
-                        .orElseThrow(() -> HttpErrorException.badRequest(
-                                where + ": value is not valid base64 with its padding. Give text in the field text.")));
+                        .orElseThrow(() -> HttpErrorException.at(where, "value is not valid base64 with its padding. Give text in the field text.")));
         if (text.isPresent() && value.isPresent() && !text.equals(value)) {
             throw header.invalid("text", "differs from value, which is base64: give only one of them");
         }

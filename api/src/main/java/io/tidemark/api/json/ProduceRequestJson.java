@@ -77,7 +77,7 @@ public record ProduceRequestJson(
     /** Parses a body of the form {@code {"entries": [...]}}. Each entry is a record with a client-chosen id. */
     public static ProduceRequestJson readBatch(ApiRequest request, long nowMs, NewPayload.Encoder encoder) {
         JsonFieldReader body = JsonFieldReader.of(
-                "The body",
+                StrictJsonMapper.BODY,
                 StrictJsonMapper.readWithRecords(request.text()),
                 join(List.of("entries", "condition"), IdempotenceAndTransactionFields.FIELDS));
         List<JsonNode> entries = body.list("entries", HttpLimits.MAX_BATCH_ENTRIES);
@@ -115,7 +115,7 @@ public record ProduceRequestJson(
                 Optional.of(request.body()),
                 List.of());
         var entry = new ProduceRecordsRequest.RecordWithPartition(Optional.empty(), record);
-        JsonFieldReader noFields = JsonFieldReader.of("The body", StrictJsonMapper.object(), List.of());
+        JsonFieldReader noFields = JsonFieldReader.of(StrictJsonMapper.BODY, StrictJsonMapper.object(), List.of());
         return new ProduceRequestJson(
                 List.of(new NewRecordJson(entry, Optional.empty(), Optional.empty(), List.of())),
                 List.of(),

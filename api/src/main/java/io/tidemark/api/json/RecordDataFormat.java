@@ -35,7 +35,7 @@ public enum RecordDataFormat {
             return utf8(StrictJsonMapper.text(data), where);
         }
         if (!data.isTextual()) {
-            throw HttpErrorException.badRequest(where + ": data of type " + this + " is not a string.");
+            throw HttpErrorException.at(where, "data of type " + this + " is not a string.");
         }
         if (this == BINARY) {
             return base64(data.textValue())
@@ -46,7 +46,7 @@ public enum RecordDataFormat {
 
     private static Bytes utf8(String text, String where) {
         return Bytes.wrap(StrictUtf8Codec.encode(text)
-                .orElseThrow(() -> HttpErrorException.badRequest(where + ": data has an unpaired surrogate.")));
+                .orElseThrow(() -> HttpErrorException.at(where, "data has an unpaired surrogate.")));
     }
 
     static Optional<Bytes> base64(String text) {

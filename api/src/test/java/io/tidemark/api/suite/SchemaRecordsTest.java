@@ -193,6 +193,8 @@ abstract class SchemaRecordsTest {
 
         assertThat(error.path("error_code").intValue()).isEqualTo(code);
         assertThat(error.path("message").asText()).startsWith("Record 2, value: " + message);
+        assertThat(error.path("field").asText()).isEqualTo("value");
+        assertThat(error.path("reason").asText()).startsWith(message);
         assertThat(api.get(FETCH).json().path("data")).isEmpty();
     }
 

@@ -267,6 +267,13 @@ abstract class TimeRangeRoutesTest {
         assertThat(answer.json().path("message").textValue()).contains(hint);
     }
 
+    @Test
+    void unknownTimeZoneHasAnErrorName() {
+        HttpAnswer answer = api.get(TOPIC + "/histogram?by=day&zone=Mars");
+
+        assertThat(answer.json().path("error_name").asText()).isEqualTo("UNKNOWN_TIME_ZONE");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         {"form":1}          | unknown field "form"

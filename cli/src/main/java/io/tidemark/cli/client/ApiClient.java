@@ -149,7 +149,7 @@ public final class ApiClient implements Cluster {
             throw switch (e.status()) {
                 case 404 -> strangeAnswer();
                 case 403 ->
-                    String.valueOf(e.getMessage()).endsWith(HttpTransport.CLOCK_ADVICE)
+                    e.blamesClock
                             ? e
                             : new CommandFailure(e.getMessage() + " If you may not list clusters, end the URL with "
                                     + CLUSTERS + "/CLUSTER_ID.");
@@ -348,13 +348,13 @@ public final class ApiClient implements Cluster {
             message = base + " answered with status " + status
                     + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
                     + (status == 403 ? " It has refused " + routeOf(prefix, call) + "." : "")
-                    + gatewayAdvice(answer, message);
+                    + gatewayAdvice(answer);
         }
         if (status == 401 && (error.has("error_code") || peer == Peer.OTHER_REGISTRY)) {
             message = base + " " + login.refusal();
         }
         return new ApiRefusal(
-                status,
+                answer,
                 error,
                 message,
                 mayHaveApplied || status >= 500,
@@ -366,14 +366,14 @@ public final class ApiClient implements Cluster {
         return call.method() + " " + URI.create(prefix + call.path()).getRawPath();
     }
 
-    private String gatewayAdvice(Answer answer, String message) {
+    private String gatewayAdvice(Answer answer) {
         if (answer.status() == 407) {
             return " " + HttpTransport.PROXY_LOGIN_ADVICE;
         }
         if ((answer.status() != 401 && answer.status() != 403) || peer == Peer.OTHER_REGISTRY) {
             return "";
         }
-        return answer.blamesClock() || message.matches("(?s)Signature (expired|not yet current).*")
+        return answer.blamesClock()
                 ? " " + HttpTransport.CLOCK_ADVICE
                 : " Check the rights of your AWS credentials, or the token in TIDEMARK_TOKEN. A custom domain needs --sign.";
     }

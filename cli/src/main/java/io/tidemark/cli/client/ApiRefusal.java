@@ -1,6 +1,7 @@
 package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.transport.HttpTransport.Answer;
 import io.tidemark.common.ErrorName;
 import io.tidemark.schemas.format.SchemaError;
 import java.util.function.Supplier;
@@ -12,15 +13,19 @@ public final class ApiRefusal extends CommandFailure {
     /** Whether any attempt of the request may have had an effect. */
     final boolean mayHaveApplied;
 
+    /** Whether AWS has refused the signature, because the clock of this machine is wrong. */
+    final boolean blamesClock;
+
     private final int status;
     private final transient JsonNode body;
     private final transient Supplier<String> nearestName;
 
-    ApiRefusal(int status, JsonNode body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
+    ApiRefusal(Answer answer, JsonNode body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
         super(message);
         this.nearestName = nearestName;
         this.mayHaveApplied = mayHaveApplied;
-        this.status = status;
+        this.status = answer.status();
+        this.blamesClock = answer.blamesClock() && !body.has("error_code");
         this.body = body;
     }
 

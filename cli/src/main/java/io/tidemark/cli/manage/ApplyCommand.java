@@ -60,7 +60,7 @@ public final class ApplyCommand implements Runnable {
         Consumer<String> note = line -> spec.commandLine().getErr().println(Terminal.safe(line));
         Executor threads = Executors.newCachedThreadPool(new DaemonThreadFactory("apply"));
         try {
-            JsonNode declaration = StrictJsonMapper.read(read());
+            JsonNode declaration = StrictJsonMapper.readNamed("The declaration", read());
             ApplyPlan plan = ApplyPlan.of(
                     declaration, routesOf(connection.connect()), ApplyCommand::refusal, Clock.systemUTC(), threads);
             plan.leftovers(threads).forEach(note);
@@ -73,7 +73,7 @@ public final class ApplyCommand implements Runnable {
                 plan.run(print);
             }
         } catch (HttpErrorException e) {
-            throw new CommandFailure(e.problem().message().replaceFirst("^The body", "The declaration"));
+            throw new CommandFailure(e.problem().message());
         }
     }
 

@@ -346,15 +346,17 @@ public final class WriteCommand implements Callable<Integer> {
             return new CommandFailure((cause.problem().status() / 100 == 4 ? lead : "")
                     + cause.problem().message());
         }
-        String reason = cause.problem().message().replaceFirst("^Record \\d+, ", "");
+        JsonNode error = cause.problem().body();
+        String reason = error.path("reason").asText(cause.problem().message());
         if (cause.problem().code() == SchemaError.NO_SUBJECT.code()
                 && !format.subjects().isEmpty()) {
-            return new CommandFailure(reason.replaceFirst("^\\w+: ", "")
+            return new CommandFailure(reason
                     + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
         }
+        String field = error.has("reason") ? error.path("field").asText() + ": " : "";
         return cause.thrown()
                 .filter(any -> format.subjects().isEmpty() || !cause.blamesARecord())
-                .orElse(new CommandFailure(place(cause.line().number()) + " was refused: " + reason));
+                .orElse(new CommandFailure(place(cause.line().number()) + " was refused: " + field + reason));
     }
 
     private void warn(String warning) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.RouteInfo;
@@ -61,6 +62,7 @@ public final class HttpTransport implements AutoCloseable {
     private static final int MAX_IDLE_SECONDS = 10;
 
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
+    private static final Pattern CLOCK_MESSAGE = Pattern.compile("\"[Mm]essage\"\\s*:\\s*\"Signature (expired|not yet current)");
     private static final int CONNECT_SECONDS = 10;
     private static final int ANSWER_SECONDS = 60;
 
@@ -82,7 +84,7 @@ public final class HttpTransport implements AutoCloseable {
         }
     }
 
-    /** @param blamesClock whether AWS would refuse a signature, because its time is too far from the date of this answer */
+    /** @param blamesClock whether AWS would refuse a signature, because the clock of this machine is wrong */
     @SuppressWarnings("ArrayRecordComponent") // a page of records is too large to copy
     public record Answer(int status, byte[] body, Optional<String> user, Duration retryAfter, boolean blamesClock) {
         public boolean isSuccess() {
@@ -184,12 +186,13 @@ public final class HttpTransport implements AutoCloseable {
             return client.execute(request, context, response -> {
                 answered.complete(true);
                 Optional<String> seconds = header(response, "Retry-After").filter(text -> text.matches("\\d{1,6}"));
+                byte[] content = read(response.getEntity());
                 return new Answer(
                         response.getCode(),
-                        read(response.getEntity()),
+                        content,
                         header(response, "Tidemark-User"),
                         Duration.ofSeconds(Long.parseLong(seconds.orElse("0"))),
-                        blamesClock(response, headers));
+                        blamesClock(response, headers, content));
             });
         } catch (IOException | RuntimeException e) {
             // If the time ends while the client takes a connection, it can throw anything.
@@ -215,8 +218,13 @@ public final class HttpTransport implements AutoCloseable {
         }
     }
 
-    /** A token and a password work with any clock. */
-    private static boolean blamesClock(HttpResponse response, Map<String, String> sent) {
+    /** Returns whether a refusal blames the time of the signature, or has a date that is too far from the local clock. */
+    private static boolean blamesClock(HttpResponse response, Map<String, String> sent, byte[] body) {
+        boolean isDenied = response.getCode() == 401 || response.getCode() == 403;
+        if (isDenied && CLOCK_MESSAGE.matcher(new String(body, StandardCharsets.UTF_8)).find()) {
+            return true;
+        }
+        // A token and a password work with any clock.
         return response.getCode() == 403
                 && !sent.getOrDefault("Authorization", "").matches("(Bearer|Basic) .*")
                 && header(response, "Date")
