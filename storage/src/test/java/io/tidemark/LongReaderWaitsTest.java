@@ -83,7 +83,8 @@ final class LongReaderWaitsTest {
                                 Optional.empty(),
                                 List.of(),
                                 Duration.ZERO),
-                        1_000));
+                        1_000,
+                        /* startsPaused= */ false));
         List<SubscriptionAndPartition> starts = new ArrayList<>();
         log.process().subscriptions().wake(List.of(log.topic().partition(0)), starts::add);
         AtomicInteger delivered = new AtomicInteger();
@@ -99,7 +100,8 @@ final class LongReaderWaitsTest {
                                     delivered.addAndGet(records.size());
                                     return new Answer.Handled();
                                 },
-                                RequestDeadline.NONE));
+                                RequestDeadline.NONE,
+                                _ -> {}));
 
         assertThat(delivered).hasValue(10 * BLOCKS);
     }

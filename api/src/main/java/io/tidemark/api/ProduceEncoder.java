@@ -71,8 +71,10 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
             return new NewPayload(Optional.of(encoded), schema.description());
         } catch (SchemaException e) {
             if (e.error() == SchemaError.NO_SUBJECT && choice.isImplicit()) {
-                throw HttpErrorException.at(where, "type is missing, and the subject "
-                        + choice.part().subjectOf(request.topic()) + " has no schema. Give BINARY, STRING or JSON.");
+                throw HttpErrorException.at(
+                        where,
+                        "type is missing, and the subject " + choice.part().subjectOf(request.topic())
+                                + " has no schema. Give BINARY, STRING or JSON.");
             }
             throw HttpErrorException.at(e.error().code(), where, e.getMessage());
         }

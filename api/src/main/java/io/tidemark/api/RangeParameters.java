@@ -64,11 +64,7 @@ final class RangeParameters {
             Function<RangeSelection, ApiReply> answer) {
         Optional<IsolationLevel> named = parameters.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS);
         try {
-            return answer.apply(selection(
-                    request,
-                    parameters,
-                    zone,
-                    named.orElse(IsolationLevel.READ_COMMITTED)));
+            return answer.apply(selection(request, parameters, zone, named.orElse(IsolationLevel.READ_COMMITTED)));
         } catch (HttpErrorException first) {
             if (named.isPresent() || !refusesToken(first)) {
                 throw first;
@@ -135,9 +131,9 @@ final class RangeParameters {
         try {
             return ZoneNames.find(name);
         } catch (DateTimeException _) {
-            throw parameters.invalid(
-                    "zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00")
-.withFields(Map.of("error_name", ErrorName.UNKNOWN_TIME_ZONE.name()));
+            throw parameters
+                    .invalid("zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00")
+                    .withFields(Map.of("error_name", ErrorName.UNKNOWN_TIME_ZONE.name()));
         }
     }
 }

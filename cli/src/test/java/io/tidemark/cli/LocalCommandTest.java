@@ -71,7 +71,14 @@ class LocalCommandTest {
 
         assertThat(parse("--advertise", "10.0.0.5:9092", "--host", "0.0.0.0"))
                 .extracting(ServerOptions::brokerSettings)
-                .isEqualTo(new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, Optional.of(address)));
+                .isEqualTo(new BrokerSettings(
+                        true,
+                        Duration.ofMinutes(15),
+                        Map.of(),
+                        true,
+                        Optional.of(address),
+                        Optional.empty(),
+                        Optional.empty()));
         assertThatThrownBy(() -> parse("--table", "t", "--bucket", "b", "--advertise", "10.0.0.5:9092"))
                 .hasMessageContaining("--advertise 10.0.0.5 is an address for other machines. Add --host 0.0.0.0");
         for (String wrong : List.of("10.0.0.5", ":9092", "host:0", "host:port")) {
@@ -184,7 +191,14 @@ class LocalCommandTest {
     void kafkaOptionsSetPortAndMaxTransactionTimeout() {
         assertThat(parse("--kafka-port", "19092")).isEqualTo(ServerOptions.DEFAULT.withKafkaPort(19_092));
         assertThat(parse("--max-transaction-timeout", "3600").brokerSettings())
-                .isEqualTo(new BrokerSettings(true, Duration.ofHours(1), Map.of(), true, Optional.empty()));
+                .isEqualTo(new BrokerSettings(
+                        true,
+                        Duration.ofHours(1),
+                        Map.of(),
+                        true,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
         assertRejected(
                 "--max-transaction-timeout 0 is not a time from 1s to 2000000s, such as 15m",
                 "--max-transaction-timeout",

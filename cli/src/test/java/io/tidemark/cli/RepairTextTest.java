@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
-import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.ops.repair.LogRepair;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.sweep.SweepEnvironment;
@@ -59,7 +59,7 @@ final class RepairTextTest {
                 .orElseThrow();
         log.damageObject(key, 200);
 
-        assertThat(List.of(textOf(log), log.audit(AuditScope.everything()).text()))
+        assertThat(List.of(textOf(log), log.audit(TestAudits.EVERYTHING).text()))
                 .allSatisfy(text -> assertThat(text).contains("object " + key));
     }
 

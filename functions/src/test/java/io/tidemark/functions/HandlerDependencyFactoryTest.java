@@ -57,7 +57,8 @@ class HandlerDependencyFactoryTest {
                                 Optional.empty(),
                                 List.of(),
                                 Duration.ZERO),
-                        100);
+                        100,
+                        /* startsPaused= */ false);
 
         assertThat(service.log().topics().grow(topic, 101, true).toString()).contains("more than the limit of 100");
         assertThat(service.log().topics().grow(topic, 100, true)).isInstanceOf(ResultOrError.Success.class);

@@ -271,7 +271,8 @@ class PagesOfRecordsTest {
                     .deliver(
                             new SubscriptionAndPartition(topic.partition(0), new SubscriptionName("s")),
                             subscriber,
-                            RequestDeadline.NONE);
+                            RequestDeadline.NONE,
+                            _ -> {});
             assertThat(sizes).isNotEmpty().allMatch(size -> size <= LambdaApiHost.MAX_PAYLOAD_BYTES);
             return offsets;
         }

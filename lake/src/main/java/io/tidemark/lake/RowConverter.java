@@ -12,7 +12,6 @@ import io.tidemark.topic.TableColumns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.iceberg.Schema;
@@ -49,15 +48,6 @@ final class RowConverter {
     private long decodedBytes;
 
     private record Known(Route route, String typeName, int memoryBytes) {}
-
-    /** Creates a converter that fills only the fixed and the declared columns. */
-    RowConverter(TableColumns columns) {
-        this(
-                new TableLayout(TableSchema.of(columns), ColumnTags.decode(Map.of())),
-                columns,
-                Optional.empty(),
-                /* hasDerived= */ false);
-    }
 
     /**
      * @param layout has the fields of a row, from {@link TableSchema#select}

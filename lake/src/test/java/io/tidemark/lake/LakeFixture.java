@@ -20,6 +20,7 @@ import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.topic.TableColumns;
 import io.tidemark.topic.TableProgress;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
@@ -270,5 +271,11 @@ final class LakeFixture {
                 Files.copy(path, to.resolve(from.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
             }
         }
+    }
+
+    /** Returns a converter that fills only the fixed and the declared columns. */
+    static RowConverter converterOf(TableColumns columns) {
+        TableLayout layout = new TableLayout(TableSchema.of(columns), ColumnTags.decode(Map.of()));
+        return new RowConverter(layout, columns, Optional.empty(), /* hasDerived= */ false);
     }
 }

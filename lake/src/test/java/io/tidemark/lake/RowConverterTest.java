@@ -29,7 +29,7 @@ class RowConverterTest {
     private static final int ERROR = 7;
 
     private static StructLike row(String columns, long timestampMs, Bytes value) {
-        return new RowConverter(value(TableColumns.parse(columns)))
+        return LakeFixture.converterOf(value(TableColumns.parse(columns)))
                 .rowOf(0, new StoredRecord(0, timestampMs, Optional.empty(), Optional.of(value), List.of()));
     }
 
@@ -166,7 +166,7 @@ class RowConverterTest {
 
     @Test
     void nothingIsLeftFromTheRecordBefore() {
-        RowConverter converter = new RowConverter(value(TableColumns.parse("a long, b long")));
+        RowConverter converter = LakeFixture.converterOf(value(TableColumns.parse("a long, b long")));
 
         List<String> rows = Stream.of("{\"a\":1,\"b\":\"x\"}", "{\"a\":2,", "{}", "5")
                 .map(json -> new StoredRecord(0, 0, Optional.empty(), Optional.of(Bytes.utf8(json)), List.of()))
@@ -220,7 +220,7 @@ class RowConverterTest {
         Random random = new Random(SeededTestRunner.firstSeed(1));
         byte[] json =
                 "{\"a\":-1.5e10,\"b\":{\"c\":[true,\"2026-01-01T00:00:00+01:00\",null,\"\\u00e4\"]}}".getBytes(UTF_8);
-        RowConverter converter = new RowConverter(value(TableColumns.parse(
+        RowConverter converter = LakeFixture.converterOf(value(TableColumns.parse(
                 "a long, d double /a, e decimal(20,1) /a, b string, f boolean /b/c/0, t timestamp /b/c/1")));
 
         for (int i = 0; i < 20_000; i++) {

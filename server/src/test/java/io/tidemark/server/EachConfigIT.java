@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.common.ResultOrError;
-import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupConfigKey;
+import io.tidemark.queue.group.GroupConfigs;
 import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
@@ -87,7 +87,7 @@ final class EachConfigIT {
     @Test
     void eachGroupConfigThatIsSetComesBackOnBothPorts() throws Exception {
         for (GroupConfigKey key : GroupConfigKey.values()) {
-            String value = otherValue(key.configName(), key.type(), key.defaultValue(), GroupConfig::of);
+            String value = otherValue(key.configName(), key.type(), key.defaultValue(), GroupConfigs::of);
 
             ConfigEntry entry = setAndRead(ConfigResource.Type.GROUP, "/groups/", key.configName(), value);
 

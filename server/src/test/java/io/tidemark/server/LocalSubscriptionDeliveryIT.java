@@ -223,7 +223,7 @@ class LocalSubscriptionDeliveryIT {
             };
             List<SubscriptionAndPartition> due = new CopyOnWriteArrayList<>();
             subscriptions.wakeAll(due::add);
-            assertThatThrownBy(() -> subscriptions.deliver(due.get(0), killed, RequestDeadline.NONE))
+            assertThatThrownBy(() -> subscriptions.deliver(due.get(0), killed, RequestDeadline.NONE, _ -> {}))
                     .hasMessage("killed");
         }
     }

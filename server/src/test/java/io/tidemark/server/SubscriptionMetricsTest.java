@@ -45,7 +45,7 @@ class SubscriptionMetricsTest {
                 Optional.empty(),
                 List.of(),
                 Duration.ZERO);
-        TopicEnvironment.value(service.consumers().subscriptions().put(request, 1));
+        TopicEnvironment.value(service.consumers().subscriptions().put(request, 1, /* startsPaused= */ false));
         TopicEnvironment.value(TopicEnvironment.produce(
                 process, 0, RawBatchBuilder.plain("v", env.clock().millis())));
         env.passes(Duration.ofMinutes(20));

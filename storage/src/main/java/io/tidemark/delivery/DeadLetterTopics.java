@@ -5,7 +5,6 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
-import io.tidemark.delivery.subscription.RedriveStore;
 import io.tidemark.log.ErasedKeys;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.produce.BatchAppendResult;

@@ -170,7 +170,8 @@ public record SubscriptionCreator(
 
     private static ResultOrError<Optional<TopicName>> deadLetterName(
             SubscriptionRequest request, SubscriptionName name) {
-        boolean isForDeadLetters = DeadLetterNames.isForSubscription(request.topic().value());
+        boolean isForDeadLetters =
+                DeadLetterNames.isForSubscription(request.topic().value());
         if (isForDeadLetters && request.deadLetters().orElse(false)) {
             return refused("This is a dead-letter topic. Its subscriptions cannot have dead letters.");
         }

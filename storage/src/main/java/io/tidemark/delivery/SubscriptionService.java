@@ -119,12 +119,8 @@ public final class SubscriptionService {
      *
      * @param maxPartitions limit on the total number of subscribed partitions. For example, two subscriptions to a
      *     topic with 3 partitions count as 6.
+     * @param startsPaused whether a new subscription is paused. One that exists keeps its state.
      */
-    public ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions) {
-        return put(request, maxPartitions, false);
-    }
-
-    /** @param startsPaused whether a new subscription is paused. One that exists keeps its state. */
     public ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions, boolean startsPaused) {
         return creation.put(request, maxPartitions, startsPaused);
     }
@@ -210,12 +206,9 @@ public final class SubscriptionService {
     /**
      * Moves the subscription to the first record at or after a time, in all partitions. The time is in epoch
      * milliseconds.
+     *
+     * @param isWanted sees the effect first, and says whether the subscription moves. It skips at most that.
      */
-    public ResultOrError<Subscription> seekToTime(TopicName topic, String name, long timestampMs) {
-        return seekToTime(topic, name, timestampMs, effects -> true);
-    }
-
-    /** @param isWanted sees the effect first, and says whether the subscription moves. It skips at most that. */
     public ResultOrError<Subscription> seekToTime(
             TopicName topic, String name, long timestampMs, Predicate<List<SeekEffect>> isWanted) {
         return topics.describe(topic)
@@ -266,12 +259,9 @@ public final class SubscriptionService {
     /**
      * Moves the subscription to an offset in one partition. Returns OFFSET_OUT_OF_RANGE if the partition does not have
      * this offset.
+     *
+     * @param isForwardOnly whether the subscription stays as it is if it has passed the offset
      */
-    public ResultOrError<Subscription> seekToOffset(TopicName topic, String name, int partition, long offset) {
-        return seekToOffset(topic, name, partition, offset, /* isForwardOnly= */ false);
-    }
-
-    /** @param isForwardOnly whether the subscription stays as it is if it has passed the offset */
     public ResultOrError<Subscription> seekToOffset(
             TopicName topic, String name, int partition, long offset, boolean isForwardOnly) {
         return topics.describe(topic)
@@ -511,12 +501,8 @@ public final class SubscriptionService {
      * Delivers the records of one partition to the function of a subscription, until there are no more.
      *
      * @param deadline no new invocation starts after this time
+     * @param counts receives the numbers of new dead letters and skipped offsets
      */
-    public void deliver(SubscriptionAndPartition partition, SubscriberInvoker invoker, RequestDeadline deadline) {
-        deliver(partition, invoker, deadline, more -> {});
-    }
-
-    /** Delivers like the method above, and tells {@code counts} about new dead letters and skipped offsets. */
     public void deliver(
             SubscriptionAndPartition partition,
             SubscriberInvoker invoker,

@@ -86,9 +86,6 @@ public record PartitionHead(
      */
     public record Offsets(
             long low, long high, long sealed, long merged, long cleaned, long erased, DroppedOffsets dropped) {
-        public Offsets(long low, long high, long sealed, long merged, long cleaned) {
-            this(low, high, sealed, merged, cleaned, 0, DroppedOffsets.NONE);
-        }
 
         /** Returns the offset below which a compaction or an erasure may have removed records. */
         public long thinned() {

@@ -69,10 +69,6 @@ public final class MaintenanceRunner {
     /** The result of the last check. A run without work relies on it, so that an idle log pays for no check. */
     private volatile boolean ownedBucket;
 
-    public MaintenanceRunner(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
-        this(objects, items, environment, MaintenanceSettings.USUAL);
-    }
-
     public MaintenanceRunner(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
         this(objects, items, environment, settings, new MergeLimits(settings.mergeMemoryBytes(), settings.parallel()));

@@ -101,7 +101,8 @@ public final class QueueAdmin {
     /** Returns the configs that give a group dead letters with content, in the topic {@code dlq.<group id>}. */
     public static List<TopicConfigChange> deadLetterDefaults(GroupId group) {
         return List.of(
-                TopicConfigChange.set(GroupConfigKey.DEAD_LETTER_TOPIC.configName(), DeadLetterNames.forGroup(group.value())),
+                TopicConfigChange.set(
+                        GroupConfigKey.DEAD_LETTER_TOPIC.configName(), DeadLetterNames.forGroup(group.value())),
                 TopicConfigChange.set(GroupConfigKey.DEAD_LETTER_COPY.configName(), "true"));
     }
 
@@ -249,12 +250,8 @@ public final class QueueAdmin {
      * Moves all partitions to their first record at or after a time, or else to their end. Ends all locks.
      *
      * @param start as in {@link QueueEntry#start}
+     * @param isWanted sees the effect first, and says whether the queue moves
      */
-    public ResultOrError<QueueStatus> seek(QueueName name, long start) {
-        return seek(name, start, effects -> true);
-    }
-
-    /** @param isWanted sees the effect first, and says whether the queue moves */
     public ResultOrError<QueueStatus> seek(QueueName name, long start, Predicate<List<SeekEffect>> isWanted) {
         return queues.withFresh(
                 name,

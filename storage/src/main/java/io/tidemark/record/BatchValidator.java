@@ -57,20 +57,6 @@ public final class BatchValidator {
     }
 
     /**
-     * Validates a batch, and returns the batch to store or an error. Never throws for invalid bytes. The result is
-     * deterministic.
-     *
-     * <p>Sets the base offset and the leader epoch to 0. Changes other bytes only to correct the header's timestamp or
-     * timestamp type, or to apply the topic's codec.
-     *
-     * @param raw the bytes that the client sent for one partition
-     * @param now the time of the append
-     */
-    public ResultOrError<ValidatedBatch> prepare(Bytes raw, BatchValidationSettings rules, Instant now) {
-        return prepare(raw, rules, Optional.empty(), now);
-    }
-
-    /**
      * Returns how the batch after this one begins. Reads only the header, and checks nothing. Returns empty if the bytes
      * are no batch of an idempotent producer.
      */
@@ -87,7 +73,17 @@ public final class BatchValidator {
         }
     }
 
-    /** Also gives each value to a check, in the same pass over the records. Throws what that check throws. */
+    /**
+     * Validates a batch, and returns the batch to store or an error. Never throws for invalid bytes. The result is
+     * deterministic.
+     *
+     * <p>Sets the base offset and the leader epoch to 0. Changes other bytes only to correct the header's timestamp or
+     * timestamp type, or to apply the topic's codec.
+     *
+     * @param raw the bytes that the client sent for one partition
+     * @param values gets each value, in the same pass over the records. This method throws what that check throws.
+     * @param now the time of the append
+     */
     public ResultOrError<ValidatedBatch> prepare(
             Bytes raw, BatchValidationSettings rules, Optional<ValueCheck> values, Instant now) {
         try {

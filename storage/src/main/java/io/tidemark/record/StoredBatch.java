@@ -289,19 +289,6 @@ public final class StoredBatch {
         boolean take(long offset, Optional<Bytes> key);
     }
 
-    /**
-     * Gives the keys to {@code sink} in offset order, until {@code sink} returns false. Only one record is in memory at
-     * a time.
-     *
-     * @throws CorruptBatchException for the same reasons as {@link #records}
-     */
-    public void readKeys(KeySink sink) {
-        readWhile(
-                RecordReader::next,
-                record -> sink.take(
-                        record.offset(), Optional.ofNullable(record.key()).map(Bytes::copyOf)));
-    }
-
     private void readWhile(Function<RecordReader, DefaultRecord> next, Predicate<DefaultRecord> consumer) {
         try (RecordReader reader = open()) {
             boolean more = true;

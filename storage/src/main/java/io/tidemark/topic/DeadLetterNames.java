@@ -27,7 +27,8 @@ public final class DeadLetterNames {
 
     private static final String SUBSCRIPTION_SUFFIX = ".dead";
     /** A topic name can contain dots, but a subscription name cannot. */
-    private static final Pattern OF_SUBSCRIPTION = Pattern.compile("(.+)\\.([^.]+)" + Pattern.quote(SUBSCRIPTION_SUFFIX));
+    private static final Pattern OF_SUBSCRIPTION =
+            Pattern.compile("(.+)\\.([^.]+)" + Pattern.quote(SUBSCRIPTION_SUFFIX));
 
     /** The subscription that writes to a dead-letter topic. */
     public record Owner(String topic, String subscription) {}

@@ -124,14 +124,6 @@ public final class TopicConfig {
     }
 
     /**
-     * Returns a copy in which the config {@code name} has its default value again. Returns INVALID_CONFIG if there is
-     * no such config, or if the new configs are not valid together.
-     */
-    public ResultOrError<TopicConfig> without(String name) {
-        return altered(List.of(TopicConfigChange.reset(name)));
-    }
-
-    /**
      * Returns a copy with all changes. Only the final result must be valid, not the steps in between.
      *
      * <p>Returns INVALID_CONFIG if the result is not valid. Returns INVALID_REQUEST if the list changes the same config
@@ -223,11 +215,6 @@ public final class TopicConfig {
     public Duration maxTableHold() {
         long ms = isTableEnabled() ? number(TopicConfigKeys.TABLE_MAX_HOLD_MS) : 0;
         return Duration.ofMillis(ms < 0 ? Long.MAX_VALUE : ms);
-    }
-
-    /** Returns whether {@link #TABLE_ENABLE} or {@link #TABLE_COLUMNS} is set, even to its default value. */
-    public boolean hasTableConfigs() {
-        return overrides.containsKey(TABLE_ENABLE) || overrides.containsKey(TABLE_COLUMNS);
     }
 
     public BatchValidationSettings batchRules() {

@@ -24,9 +24,4 @@ public record TopicDefaults(int partitionCount, Map<String, String> configs) {
             throw new IllegalArgumentException(refused.details().message());
         }
     }
-
-    /** Returns the configs of a new topic that sets none. */
-    public TopicConfig config() {
-        return ((ResultOrError.Success<TopicConfig>) TopicConfig.of(Map.of(), configs)).value();
-    }
 }

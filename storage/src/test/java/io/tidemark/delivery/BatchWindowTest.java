@@ -112,7 +112,7 @@ final class BatchWindowTest {
     void seekDuringTheWaitDropsTheRecordsBeforeIt() {
         env.duringNextSleep(() -> {
             append(1, "paid later");
-            value(env.process.subscriptions().seekToOffset(TOPIC, NAME, 0, 1));
+            value(env.process.subscriptions().seekToOffset(TOPIC, NAME, 0, 1, /* isForwardOnly= */ false));
         });
         env.deliver();
 
@@ -171,7 +171,7 @@ final class BatchWindowTest {
         };
         RequestDeadline deadline = new RequestDeadline(start.plusSeconds(30));
 
-        env.process.subscriptions().wakeAll(id -> env.process.subscriptions().deliver(id, invoker, deadline));
+        env.process.subscriptions().wakeAll(id -> env.process.subscriptions().deliver(id, invoker, deadline, _ -> {}));
 
         assertThat(times).containsExactly(start.plusSeconds(20));
     }

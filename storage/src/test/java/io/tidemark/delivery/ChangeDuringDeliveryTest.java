@@ -88,7 +88,7 @@ final class ChangeDuringDeliveryTest {
     @ValueSource(booleans = {false, true})
     void seekToTheStartOfTheRunningCallSendsItsRecordsAgain(boolean pauses) {
         deliver(Kind.LIVE, () -> {
-            value(subscriptions.seekToOffset(TOPIC, NAME, 0, 0));
+            value(subscriptions.seekToOffset(TOPIC, NAME, 0, 0, /* isForwardOnly= */ false));
             if (pauses) {
                 value(subscriptions.pause(TOPIC, NAME));
             }
@@ -186,7 +186,7 @@ final class ChangeDuringDeliveryTest {
                 Optional.empty(),
                 prefixes,
                 Duration.ZERO);
-        value(subscriptions.put(request, 1_000));
+        value(subscriptions.put(request, 1_000, /* startsPaused= */ false));
     }
 
     private void replay() {

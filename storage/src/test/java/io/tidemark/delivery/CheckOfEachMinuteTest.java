@@ -77,7 +77,8 @@ final class CheckOfEachMinuteTest {
             SubscriberInvoker crashing = (function, records) -> {
                 throw new IllegalStateException("crash");
             };
-            assertThatThrownBy(() -> env.process.subscriptions().deliver(start, crashing, RequestDeadline.NONE))
+            assertThatThrownBy(
+                            () -> env.process.subscriptions().deliver(start, crashing, RequestDeadline.NONE, _ -> {}))
                     .hasMessage("crash");
         }
 
@@ -230,7 +231,8 @@ final class CheckOfEachMinuteTest {
                                 Optional.empty(),
                                 List.of(),
                                 Duration.ZERO),
-                        1_000));
+                        1_000,
+                        /* startsPaused= */ false));
     }
 
     private SubscriptionAndPartition billing() {

@@ -42,9 +42,9 @@ final class DeliveryCostTest {
         assertThat(delivered.itemWrites()).as("the lease, and the new offset").isEqualTo(new ItemWrites(2, 0, 0, 0, 2));
         assertThat(delivered.itemReads())
                 .as("wake: head and cursors; run: cursor, subscription, head, records, head again")
-                .isEqualTo(new ItemReads(6, 1, 7, 7));
+                .isEqualTo(new ItemReads(6, 1, 7, 7, 0));
         assertThat(afterwards.itemWrites().requests()).isZero();
-        assertThat(afterwards.itemReads()).as("three idle minutes").isEqualTo(new ItemReads(6, 6, 12, 12));
+        assertThat(afterwards.itemReads()).as("three idle minutes").isEqualTo(new ItemReads(6, 6, 12, 12, 0));
     }
 
     @Test
@@ -100,7 +100,7 @@ final class DeliveryCostTest {
         assertThat(idle.itemWrites().requests()).isZero();
         assertThat(idle.itemReads())
                 .as("subscriptions, topic, head and cursors")
-                .isEqualTo(new ItemReads(120, 120, 240, 240));
+                .isEqualTo(new ItemReads(120, 120, 240, 240, 0));
         assertThat(idle.objectReads().gets()).isZero();
     }
 

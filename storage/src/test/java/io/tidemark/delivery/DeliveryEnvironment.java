@@ -104,7 +104,7 @@ final class DeliveryEnvironment {
                 Optional.empty(),
                 prefixes,
                 window);
-        value(process.subscriptions().put(request, 1_000));
+        value(process.subscriptions().put(request, 1_000, /* startsPaused= */ false));
     }
 
     static SubscriptionRequest request(Optional<Boolean> deadLetters) {
@@ -122,7 +122,7 @@ final class DeliveryEnvironment {
     }
 
     void subscribe() {
-        value(process.subscriptions().put(request(Optional.empty()), 1_000));
+        value(process.subscriptions().put(request(Optional.empty()), 1_000, /* startsPaused= */ false));
     }
 
     /** Replaces the fake subscriber. It receives the record values of each delivery, and returns the response. */
@@ -194,7 +194,7 @@ final class DeliveryEnvironment {
     }
 
     void run(SubscriptionAndPartition partition) {
-        process.subscriptions().deliver(partition, this::call, RequestDeadline.NONE);
+        process.subscriptions().deliver(partition, this::call, RequestDeadline.NONE, _ -> {});
     }
 
     private Answer call(String name, List<DeliveredRecord> records) {

@@ -240,7 +240,9 @@ final class PartitionDeliveryWorkerTest {
 
     @Test
     void badRecordKeepsBeingRetriedIfDeadLettersAreDisabled() {
-        value(env.process.subscriptions().put(DeliveryEnvironment.request(Optional.of(false)), 1_000));
+        value(env.process
+                .subscriptions()
+                .put(DeliveryEnvironment.request(Optional.of(false)), 1_000, /* startsPaused= */ false));
         env.failFor("bad");
         env.append(0, "bad", "b");
         env.append(1, "other partition");
@@ -396,7 +398,9 @@ final class PartitionDeliveryWorkerTest {
 
     @Test
     void rejectedRecordWaitsIfDeadLettersAreDisabled() {
-        value(env.process.subscriptions().put(DeliveryEnvironment.request(Optional.of(false)), 1_000));
+        value(env.process
+                .subscriptions()
+                .put(DeliveryEnvironment.request(Optional.of(false)), 1_000, /* startsPaused= */ false));
         env.answer(values -> rejected(0));
         env.append(0, "bad");
         env.deliver();

@@ -359,7 +359,7 @@ final class ReplayTest {
                 Optional.empty(),
                 List.of(),
                 Duration.ZERO);
-        value(subscriptions.put(own, 100));
+        value(subscriptions.put(own, 100, /* startsPaused= */ false));
 
         assertThat(subscriptions.replay(TOPIC, NAME, RANGE).toString()).contains("another subscription has it");
         value(subscriptions.pause(TOPIC, NAME));

@@ -75,7 +75,7 @@ final class SubscriptionDeletionTest {
                     Optional.empty(),
                     List.of(),
                     Duration.ZERO);
-            value(env.process.subscriptions().put(request, 10));
+            value(env.process.subscriptions().put(request, 10, /* startsPaused= */ false));
         }
 
         /** Deletes only the item of the subscription, and leaves its redrive, as earlier releases do. */

@@ -98,7 +98,8 @@ final class SubscriptionServiceTest {
                         Optional.empty(),
                         List.of(),
                         Duration.ZERO),
-                1_000));
+                1_000,
+                /* startsPaused= */ false));
 
         Subscription changed = env.status().subscription();
         assertThat(changed.settings()).isEqualTo(new Settings("other", Settings.EARLIEST, 9, 5, false));
@@ -113,9 +114,9 @@ final class SubscriptionServiceTest {
         long since = env.log.clock().millis();
         env.append(0, "b", "c");
 
-        value(subscriptions.put(request("new", Optional.empty()), 1_000));
-        value(subscriptions.put(request("since", Optional.of(since)), 1_000));
-        value(subscriptions.put(request("future", Optional.of(since + 1)), 1_000));
+        value(subscriptions.put(request("new", Optional.empty()), 1_000, /* startsPaused= */ false));
+        value(subscriptions.put(request("since", Optional.of(since)), 1_000, /* startsPaused= */ false));
+        value(subscriptions.put(request("future", Optional.of(since + 1)), 1_000, /* startsPaused= */ false));
 
         assertThat(next("new")).isEqualTo(3);
         assertThat(next("since")).isEqualTo(1);
@@ -126,21 +127,22 @@ final class SubscriptionServiceTest {
     void invalidSubscriptionRequestIsRefused() {
         env.subscribe();
 
-        assertThat(error(subscriptions.put(request("a b", Optional.empty()), 1_000)))
+        assertThat(error(subscriptions.put(request("a b", Optional.empty()), 1_000, /* startsPaused= */ false)))
                 .isEqualTo(KafkaError.INVALID_REQUEST);
-        assertThat(error(subscriptions.put(request("redrive", Optional.empty()), 1_000)))
+        assertThat(error(subscriptions.put(request("redrive", Optional.empty()), 1_000, /* startsPaused= */ false)))
                 .isEqualTo(KafkaError.INVALID_REQUEST);
-        assertThat(error(subscriptions.put(request(NAME, Optional.of(5L)), 1_000)))
+        assertThat(error(subscriptions.put(request(NAME, Optional.of(5L)), 1_000, /* startsPaused= */ false)))
                 .as("another start time for an existing subscription")
                 .isEqualTo(KafkaError.INVALID_REQUEST);
-        assertThat(error(subscriptions.put(request("second", Optional.empty()), 3)))
+        assertThat(error(subscriptions.put(request("second", Optional.empty()), 3, /* startsPaused= */ false)))
                 .as("two subscriptions have four partitions, but the limit is three")
                 .isEqualTo(KafkaError.POLICY_VIOLATION);
         assertThat(error(subscriptions.describe(TOPIC, "missing"))).isEqualTo(KafkaError.RESOURCE_NOT_FOUND);
         assertThat(error(subscriptions.describe(new TopicName("missing"), NAME)))
                 .isEqualTo(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(error(subscriptions.seekToOffset(TOPIC, NAME, 0, 1))).isEqualTo(KafkaError.OFFSET_OUT_OF_RANGE);
-        assertThat(error(subscriptions.seekToOffset(TOPIC, NAME, 2, 0)))
+        assertThat(error(subscriptions.seekToOffset(TOPIC, NAME, 0, 1, /* isForwardOnly= */ false)))
+                .isEqualTo(KafkaError.OFFSET_OUT_OF_RANGE);
+        assertThat(error(subscriptions.seekToOffset(TOPIC, NAME, 2, 0, /* isForwardOnly= */ false)))
                 .isEqualTo(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
@@ -156,7 +158,7 @@ final class SubscriptionServiceTest {
         env.deliver();
         env.calls.clear();
 
-        value(subscriptions.seekToTime(TOPIC, NAME, since));
+        value(subscriptions.seekToTime(TOPIC, NAME, since, _ -> true));
         env.deliver();
 
         assertThat(env.calls).containsExactlyInAnyOrder(List.of("c"), List.of("d"));
@@ -215,7 +217,7 @@ final class SubscriptionServiceTest {
                 List.of(),
                 Duration.ZERO);
 
-        assertThat(value(env.log.process(changing).subscriptions().put(request, 10))
+        assertThat(value(env.log.process(changing).subscriptions().put(request, 10, /* startsPaused= */ false))
                         .paused())
                 .isTrue();
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupConfig;
+import io.tidemark.queue.group.GroupConfigs;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
 import io.tidemark.store.Item;
@@ -32,7 +33,7 @@ final class GroupItemTest {
     void encodingMatchesGoldenFile() {
         Group group = new Group(
                 new GroupId("billing"),
-                value(GroupConfig.of(
+                value(GroupConfigs.of(
                         Map.of("share.delivery.count.limit", "3", "errors.deadletterqueue.topic.name", "dlq.billing"))),
                 Map.of(
                         FIRST,

@@ -11,6 +11,7 @@ import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.SeededTestRunner;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.time.Instant;
@@ -58,7 +59,7 @@ final class Layout3Test {
     void headWithRunMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read(3, "head.txt");
         PartitionHead head = new PartitionHead(
-                new PartitionHead.Offsets(40, 1_043, 42, 41, 39),
+                new PartitionHead.Offsets(40, 1_043, 42, 41, 39, 0, DroppedOffsets.NONE),
                 List.of(OLD, MANY),
                 new PartitionHead.TimeIndexState(1_699_999_999_999L, 2, 38),
                 new PartitionHead.Fencing(1_700_000_000_001L, 3, 6),

@@ -28,7 +28,7 @@ final class PartitionHeadTest {
     private static final ProducerState THREE_BATCHES = new ProducerState(
             (short) 0, Integer.MAX_VALUE, 255, List.of(new Batch(7, 1_005), new Batch(5, 1_000), new Batch(300, 700)));
     private static final PartitionHead HEAD = new PartitionHead(
-            new PartitionHead.Offsets(40, 1_045, 42, 41, 39),
+            new PartitionHead.Offsets(40, 1_045, 42, 41, 39, 0, DroppedOffsets.NONE),
             List.of(SMALL, LARGE, TIMELESS),
             new PartitionHead.TimeIndexState(1_699_999_999_999L, 2, 38),
             new PartitionHead.Fencing(1_700_000_000_001L, 3, 1_006),

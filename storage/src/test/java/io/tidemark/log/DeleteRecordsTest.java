@@ -14,6 +14,7 @@ import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.util.List;
@@ -33,7 +34,7 @@ final class DeleteRecordsTest {
         assertThat(delete(process, 3)).isEqualTo(ResultOrError.of(3L));
         assertThat(delete(process, 0)).isEqualTo(ResultOrError.of(3L));
         assertThat(delete(process, 5)).isEqualTo(ResultOrError.of(5L));
-        assertThat(env.head(0).offsets()).isEqualTo(new PartitionHead.Offsets(5, 5, 0, 0, 0));
+        assertThat(env.head(0).offsets()).isEqualTo(new PartitionHead.Offsets(5, 5, 0, 0, 0, 0, DroppedOffsets.NONE));
     }
 
     @Test

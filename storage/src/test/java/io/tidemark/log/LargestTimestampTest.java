@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.TestProcess;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.simulation.TopicEnvironment;
 import java.time.Duration;
 import java.util.List;
@@ -62,8 +62,8 @@ final class LargestTimestampTest {
         assertThat(process.maintain(MaintenanceRequest.due(Duration.ofMinutes(10)))
                         .failed())
                 .isEmpty();
-        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock())
-                        .run(AuditScope.everything())
+        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock(), Runnable::run)
+                        .run(TestAudits.EVERYTHING)
                         .findings())
                 .isEmpty();
     }

@@ -12,6 +12,7 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.CallType;
@@ -118,7 +119,7 @@ final class ListOffsetsTest {
         }
         for (Duration later : List.of(Duration.ofMinutes(20), Duration.ofHours(25))) {
             env.clock().advance(later);
-            new MaintenanceRunner(env.objects(), env.items(), env.environment())
+            new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.USUAL)
                     .run(new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(TopicEnvironment.TOPIC)));
         }
         assertThat(env.head(0).offsets().merged()).isEqualTo(4);

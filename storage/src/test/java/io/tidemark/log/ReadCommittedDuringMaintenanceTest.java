@@ -9,6 +9,7 @@ import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
@@ -200,7 +201,7 @@ final class ReadCommittedDuringMaintenanceTest {
 
     private static void maintain(TopicEnvironment env, Duration later) {
         env.clock().advance(later);
-        new MaintenanceRunner(env.objects(), env.items(), env.environment())
+        new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.USUAL)
                 .run(new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(TopicEnvironment.TOPIC)));
     }
 

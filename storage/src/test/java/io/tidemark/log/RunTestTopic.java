@@ -55,7 +55,7 @@ final class RunTestTopic extends SweepEnvironment {
     Run upload(List<Bytes> batches) {
         BatchValidator validator = new BatchValidator(1 << 20, /* notesSteps= */ true);
         List<ValidatedBatch> valid = batches.stream()
-                .map(batch -> value(validator.prepare(batch, topic.config().batchRules(), now())))
+                .map(batch -> value(validator.prepare(batch, topic.config().batchRules(), Optional.empty(), now())))
                 .toList();
         Bytes content = Bytes.concat(valid.stream().map(ValidatedBatch::bytes).toList());
         ObjectId object = ObjectId.create(now(), environment().random()).forSize(content.size());

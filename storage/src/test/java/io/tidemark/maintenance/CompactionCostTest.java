@@ -74,7 +74,8 @@ final class CompactionCostTest {
         MaintenanceRunner maintenance = new MaintenanceRunner(
                 new MeteredObjectStore(compacted.objects(), meter),
                 new MeteredItemStore(compacted.items(), meter),
-                compacted.environment());
+                compacted.environment(),
+                MaintenanceSettings.USUAL);
         maintenance.run(new MaintenanceRequest(
                 Duration.ofMinutes(5), Set.of(MaintenanceStepName.COMPACT), Set.of(compacted.topic.name())));
         return meter.reading();

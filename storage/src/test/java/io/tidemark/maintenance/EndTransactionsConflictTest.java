@@ -9,7 +9,7 @@ import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.ops.audit.AuditRule;
-import io.tidemark.ops.audit.AuditScope;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
@@ -249,7 +249,7 @@ final class EndTransactionsConflictTest {
             boolean committed = partition == CONTESTED && state.equals("CompleteCommit");
             assertThat(visibleRecords(partition)).as(where).isEqualTo(committed ? List.of("of payments-1") : List.of());
         }
-        assertThat(env.audit(AuditScope.everything()).findings())
+        assertThat(env.audit(TestAudits.EVERYTHING).findings())
                 .as(where)
                 .filteredOn(finding -> finding.rule() != AuditRule.ORPHANS_ARE_DELETED)
                 .isEmpty();

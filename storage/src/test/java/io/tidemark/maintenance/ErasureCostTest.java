@@ -81,7 +81,8 @@ final class ErasureCostTest {
         MaintenanceReport report = new MaintenanceRunner(
                         new MeteredObjectStore(log.objects(), meter),
                         new MeteredItemStore(log.items(), meter),
-                        log.environment())
+                        log.environment(),
+                        MaintenanceSettings.USUAL)
                 .run(new MaintenanceRequest(
                         Duration.ofMinutes(5), Set.of(MaintenanceStepName.ERASE), Set.of(log.topic.name())));
         assertThat(report.failed()).isEmpty();

@@ -77,7 +77,8 @@ final class ExpiredMaintenanceRunTest {
             return new MaintenanceRunner(
                             env.objects(this),
                             env.items(this),
-                            new RuntimeEnvironment(this, usual.random(), usual.sleeper(), usual.executor()))
+                            new RuntimeEnvironment(this, usual.random(), usual.sleeper(), usual.executor()),
+                            MaintenanceSettings.USUAL)
                     .run(new MaintenanceRequest(MaintenanceRunner.MAX_RUN_TIME, ON_PARTITIONS, Set.of()));
         }
 

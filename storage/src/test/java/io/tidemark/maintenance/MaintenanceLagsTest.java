@@ -25,7 +25,7 @@ final class MaintenanceLagsTest {
     private final MaintenanceRunner maintenance = maintenance(StoreInterceptor.NONE);
 
     private MaintenanceRunner maintenance(StoreInterceptor faults) {
-        return new MaintenanceRunner(env.objects(), env.items(faults), env.environment());
+        return new MaintenanceRunner(env.objects(), env.items(faults), env.environment(), MaintenanceSettings.USUAL);
     }
 
     private static MaintenanceReport.Lags tick(MaintenanceRunner maintenance) {

@@ -213,7 +213,7 @@ final class MaintenanceQueueHandlingTest {
 
         MaintenanceReport report;
         try (CapturedLogMessages log = new CapturedLogMessages()) {
-            report = new MaintenanceRunner(env.objects(), env.items(), env.environment())
+            report = new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.USUAL)
                     .run(new MaintenanceRequest(BUDGET, Set.of(), Set.of(damaged.name(), topic.name())));
             assertThat(log.lines(Level.SEVERE)).singleElement().asString().contains("topic=damaged");
         }

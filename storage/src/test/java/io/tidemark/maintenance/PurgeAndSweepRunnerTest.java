@@ -32,7 +32,8 @@ final class PurgeAndSweepRunnerTest {
     private static final Duration BUDGET = Duration.ofMinutes(5);
 
     private final SweepEnvironment env = new SweepEnvironment(71);
-    private final MaintenanceRunner maintenance = new MaintenanceRunner(env.objects(), env.items(), env.environment());
+    private final MaintenanceRunner maintenance =
+            new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.USUAL);
 
     @Test
     void scheduledMaintenanceRemovesDeletedTopicsAndOrphanObjects() {
@@ -100,8 +101,8 @@ final class PurgeAndSweepRunnerTest {
     @Test
     void maintenanceReadsOnlyItsQueueIfNoWorkIsDue() {
         StoreUsageCounter meter = new StoreUsageCounter();
-        MaintenanceRunner metered =
-                new MaintenanceRunner(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
+        MaintenanceRunner metered = new MaintenanceRunner(
+                env.objects(), new MeteredItemStore(env.items(), meter), env.environment(), MaintenanceSettings.USUAL);
         metered.run(MaintenanceRequest.due(BUDGET));
         StoreUsage before = meter.reading();
 
@@ -127,7 +128,7 @@ final class PurgeAndSweepRunnerTest {
         });
 
         MaintenanceReport report = new MaintenanceRunner(
-                        env.objects(sweep), env.items(sweep), withClockAhead(sweepHours))
+                        env.objects(sweep), env.items(sweep), withClockAhead(sweepHours), MaintenanceSettings.USUAL)
                 .run(new MaintenanceRequest(BUDGET, Set.of(MaintenanceStepName.SWEEP), Set.of()));
 
         assertThat(report.swept()).isPresent();
@@ -153,7 +154,8 @@ final class PurgeAndSweepRunnerTest {
         FaultInjector sweep = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == CallType.LIST_OBJECTS,
-                        () -> new MaintenanceRunner(env.objects(), env.items(), withClockAhead(hours))
+                        () -> new MaintenanceRunner(
+                                        env.objects(), env.items(), withClockAhead(hours), MaintenanceSettings.USUAL)
                                 .run(new MaintenanceRequest(BUDGET, steps, Set.of(topic.name()))));
 
         env.maintain(sweep, new MaintenanceRequest(BUDGET, Set.of(MaintenanceStepName.SWEEP), Set.of()));
@@ -165,7 +167,8 @@ final class PurgeAndSweepRunnerTest {
     @Test
     void purgeDoesNotDeleteAHalfCreatedTopicEvenIfItsClockIsAhead() {
         TopicName name = new TopicName("new");
-        MaintenanceRunner ahead = new MaintenanceRunner(env.objects(), env.items(), withClockAhead(24));
+        MaintenanceRunner ahead =
+                new MaintenanceRunner(env.objects(), env.items(), withClockAhead(24), MaintenanceSettings.USUAL);
         FaultInjector creation = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == CallType.PUT && call.isFor(TopicItem.key(name)),

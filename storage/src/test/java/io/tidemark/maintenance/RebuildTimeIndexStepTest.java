@@ -146,7 +146,7 @@ final class RebuildTimeIndexStepTest {
         ItemStore items = new InterceptedItemStore(log.plain(), faults);
 
         SweepEnvironment env = log.env;
-        new MaintenanceRunner(env.objects(), items, env.environment())
+        new MaintenanceRunner(env.objects(), items, env.environment(), MaintenanceSettings.USUAL)
                 .run(new MaintenanceRequest(
                         Duration.ofMinutes(1),
                         Set.of(MaintenanceStepName.REBUILD_INDEX, MaintenanceStepName.REMOVE),

@@ -10,8 +10,8 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.maintenance.compaction.SegmentSwapper;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
@@ -383,8 +383,8 @@ final class SwapRulesTest {
                 log.passes(Duration.ofDays(2));
                 log.swept();
             });
-            assertThat(new DataIntegrityAudit(log.objects(faults), log.items(faults), log.clock())
-                            .run(AuditScope.everything())
+            assertThat(new DataIntegrityAudit(log.objects(faults), log.items(faults), log.clock(), Runnable::run)
+                            .run(TestAudits.EVERYTHING)
                             .findings())
                     .as("call %d", call)
                     .isEmpty();

@@ -6,6 +6,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.RuntimeEnvironment;
@@ -59,7 +60,8 @@ final class LogWithRandomMaintenance implements ComparedLog {
         return new MaintenanceRunner(
                 stores.objects(),
                 stores.items(),
-                new RuntimeEnvironment(clock, new Random(seed), duration -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new Random(seed), duration -> {}, Runnable::run),
+                MaintenanceSettings.USUAL);
     }
 
     private LogWithRandomMaintenance(

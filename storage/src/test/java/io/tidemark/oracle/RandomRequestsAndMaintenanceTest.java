@@ -3,8 +3,8 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +25,11 @@ class RandomRequestsAndMaintenanceTest {
             new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty(), (stores, clock) -> {
                         LogWithRandomMaintenance log = LogWithRandomMaintenance.over(stores, clock, seed);
                         logs.add(log);
-                        audits.add(new DataIntegrityAudit(stores.objects(), stores.items(), clock));
+                        audits.add(new DataIntegrityAudit(stores.objects(), stores.items(), clock, Runnable::run));
                         return log;
                     })
                     .run();
-            assertThat(audits.get(0).run(AuditScope.everything()).findings())
+            assertThat(audits.get(0).run(TestAudits.EVERYTHING).findings())
                     .as("audit, replay with -Dtidemark.seed=%d", seed)
                     .isEmpty();
         });

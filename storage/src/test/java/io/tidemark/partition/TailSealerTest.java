@@ -17,6 +17,7 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,7 @@ final class TailSealerTest {
 
         PartitionHead after = env.head(0);
         assertThat(outcome).isEqualTo(new ConditionalWriteResult.Applied<>(after));
-        assertThat(after.offsets()).isEqualTo(new PartitionHead.Offsets(0, 3, 3, 0, 0));
+        assertThat(after.offsets()).isEqualTo(new PartitionHead.Offsets(0, 3, 3, 0, 0, 0, DroppedOffsets.NONE));
         assertThat(after.tail()).isEmpty();
         assertThat(after.timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(300, 1, 0));
         assertThat(page(0)).isEqualTo(new BatchReferencePage(0, before.tail()));

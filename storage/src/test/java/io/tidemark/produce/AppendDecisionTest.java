@@ -20,6 +20,7 @@ import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.TimeSteps;
 import io.tidemark.record.ValidatedBatch;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
@@ -265,7 +266,7 @@ final class AppendDecisionTest {
 
     private static PartitionHead headWithObjectCutoff(long objectCutoffMs) {
         return new PartitionHead(
-                new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
+                new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0, 0, DroppedOffsets.NONE),
                 List.<BatchReference>of(),
                 new PartitionHead.TimeIndexState(5, 1, 0),
                 new PartitionHead.Fencing(objectCutoffMs, 0, 0),
@@ -278,7 +279,7 @@ final class AppendDecisionTest {
     private static PartitionHead head(
             Map<Long, ProducerState> producers, long offloadedBelow, OpenTransactions transactions) {
         return new PartitionHead(
-                new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
+                new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0, 0, DroppedOffsets.NONE),
                 List.of(),
                 new PartitionHead.TimeIndexState(5, 1, 0),
                 new PartitionHead.Fencing(0, 0, offloadedBelow),

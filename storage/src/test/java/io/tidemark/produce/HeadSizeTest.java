@@ -11,6 +11,7 @@ import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.store.ItemSize;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.util.Collections;
@@ -56,7 +57,7 @@ final class HeadSizeTest {
                     Long.MAX_VALUE);
         }
         PartitionHead fullest = new PartitionHead(
-                new PartitionHead.Offsets(FAR, FAR, FAR, FAR, FAR),
+                new PartitionHead.Offsets(FAR, FAR, FAR, FAR, FAR, 0, DroppedOffsets.NONE),
                 Collections.nCopies(AppendDecision.MAX_TAIL_LENGTH, LONGEST),
                 new PartitionHead.TimeIndexState(FAR, FAR, FAR),
                 new PartitionHead.Fencing(FAR, FAR, FAR),

@@ -27,6 +27,7 @@ import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.Topic;
 import java.time.Duration;
 import java.util.List;
@@ -181,7 +182,7 @@ final class BatchCacheTest {
                 new OpenQueue(topic, QUEUE.group(), group.queue(topic.id()).orElseThrow(), group.config()),
                 0,
                 new PartitionHead(
-                        new PartitionHead.Offsets(low, high, high, high, cleaned),
+                        new PartitionHead.Offsets(low, high, high, high, cleaned, 0, DroppedOffsets.NONE),
                         List.of(),
                         empty.timeIndex(),
                         empty.fencing(),

@@ -174,7 +174,7 @@ final class QueueAdminTest {
         log.append(0, 2);
         Received before = log.receive(4);
 
-        assertThat(starts(value(log.admin.seek(QUEUE, log.env.clock().millis()))))
+        assertThat(starts(value(log.admin.seek(QUEUE, log.env.clock().millis(), _ -> true))))
                 .containsExactly(2L, 0L);
 
         Received after = log.receive(4, say(ACCEPT, before));

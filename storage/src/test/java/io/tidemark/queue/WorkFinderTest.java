@@ -75,7 +75,7 @@ final class WorkFinderTest {
         log.env.passes(Duration.ofSeconds(5));
         log.receive(1);
 
-        value(log.admin.seek(QUEUE, QueueEntry.EARLIEST));
+        value(log.admin.seek(QUEUE, QueueEntry.EARLIEST, _ -> true));
 
         assertThat(log.receive(1).records()).hasSize(1);
     }

@@ -82,7 +82,7 @@ final class BatchValidationCase {
                 maxBatchSizeBytes,
                 segmentSizeBytes);
         return new BatchValidator(maxInflatedBytes, /* notesSteps= */ true)
-                .prepare(raw, rules, Instant.ofEpochMilli(NOW_MS));
+                .prepare(raw, rules, Optional.empty(), Instant.ofEpochMilli(NOW_MS));
     }
 
     ValidatedBatch accepts(HandmadeBatchBuilder batch) {

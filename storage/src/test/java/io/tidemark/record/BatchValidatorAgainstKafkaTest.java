@@ -16,6 +16,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.apache.kafka.common.protocol.Errors;
@@ -117,8 +118,8 @@ class BatchValidatorAgainstKafkaTest {
     }
 
     private KafkaValidator.ValidationResult validate(RandomBatch batch) {
-        ResultOrError<ValidatedBatch> answer =
-                validator.prepare(batch.raw(), batch.rules(), Instant.ofEpochMilli(RandomBatch.NOW_MS));
+        ResultOrError<ValidatedBatch> answer = validator.prepare(
+                batch.raw(), batch.rules(), Optional.empty(), Instant.ofEpochMilli(RandomBatch.NOW_MS));
         if (answer instanceof ResultOrError.Success<ValidatedBatch> success) {
             return KafkaValidator.ValidationResult.accepted(
                     success.value().bytes(), success.value().maxTimestampMs());

@@ -80,7 +80,7 @@ final class ExpandingBatchTest {
                 Integer.MAX_VALUE);
         BatchValidator validator = new BatchValidator(2 * LARGE_BYTES, /* notesSteps= */ true);
 
-        long allocated = allocatedBy(() -> assertThat(validator.prepare(batch, rules, Instant.EPOCH))
+        long allocated = allocatedBy(() -> assertThat(validator.prepare(batch, rules, Optional.empty(), Instant.EPOCH))
                 .isEqualTo(ResultOrError.failure(
                         KafkaError.MESSAGE_TOO_LARGE,
                         "the batch has 8388682 bytes, max.message.bytes allows 1048576")));

@@ -145,7 +145,8 @@ final class AgeTest {
                                 Optional.empty(),
                                 List.of(),
                                 Duration.ZERO),
-                        1_000));
+                        1_000,
+                        /* startsPaused= */ false));
         Map<String, Double> young = live(YOUNG_DAYS);
 
         Map<String, Double> old = live(SeededTestRunner.size(90, 730) - YOUNG_DAYS);
@@ -254,7 +255,8 @@ final class AgeTest {
                             delivered += records.size();
                             return new Answer.Handled();
                         },
-                        RequestDeadline.NONE));
+                        RequestDeadline.NONE,
+                        _ -> {}));
     }
 
     private void read(String topic) {

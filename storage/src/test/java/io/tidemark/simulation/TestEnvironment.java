@@ -20,10 +20,12 @@ import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.ops.audit.AuditReport;
 import io.tidemark.ops.audit.AuditRule;
 import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
@@ -299,15 +301,16 @@ public class TestEnvironment {
     }
 
     public final MaintenanceReport maintain(StoreInterceptor interceptor, MaintenanceRequest request) {
-        return new MaintenanceRunner(objects(interceptor), items(interceptor), environment).run(request);
+        return new MaintenanceRunner(objects(interceptor), items(interceptor), environment, MaintenanceSettings.USUAL)
+                .run(request);
     }
 
     public final AuditReport audit() {
-        return audit(AuditScope.everything());
+        return audit(TestAudits.EVERYTHING);
     }
 
     public final AuditReport audit(AuditScope scope) {
-        return new DataIntegrityAudit(objects, items, clock).run(scope);
+        return new DataIntegrityAudit(objects, items, clock, Runnable::run).run(scope);
     }
 
     /**

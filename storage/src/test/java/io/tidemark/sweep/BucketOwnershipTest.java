@@ -18,9 +18,10 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.ops.migration.Migration;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.produce.PartitionBatch;
@@ -203,13 +204,14 @@ final class BucketOwnershipTest {
         MaintenanceReport report = new MaintenanceRunner(
                         new InterceptedObjectStore(bucket, calls),
                         new InterceptedItemStore(table, calls),
-                        env.environment())
+                        env.environment(),
+                        MaintenanceSettings.USUAL)
                 .help(deadline);
 
         assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
         assertThat(report.toString()).contains(reason);
         live.delete(UnfinishedCopy.KEY, List.of());
-        assertThat(new MaintenanceRunner(env.objects(), live, env.environment())
+        assertThat(new MaintenanceRunner(env.objects(), live, env.environment(), MaintenanceSettings.USUAL)
                         .help(deadline)
                         .done())
                 .containsKey(MaintenanceStepName.MERGE);
@@ -410,11 +412,11 @@ final class BucketOwnershipTest {
         writeAndMaintain(2);
         ItemStore restored = restored();
         writeAndMaintain(4);
-        DataIntegrityAudit audit = new DataIntegrityAudit(bucket, restored, env.clock());
+        DataIntegrityAudit audit = new DataIntegrityAudit(bucket, restored, env.clock(), Runnable::run);
 
-        assertThat(audit.run(AuditScope.everything()).text()).contains("belongs to the table live", "findings  none");
+        assertThat(audit.run(TestAudits.EVERYTHING).text()).contains("belongs to the table live", "findings  none");
         new BucketOwnership(bucket, restored).adopt(env.environment());
-        assertThat(audit.run(AuditScope.everything()).findings()).isEmpty();
+        assertThat(audit.run(TestAudits.EVERYTHING).findings()).isEmpty();
     }
 
     @Test

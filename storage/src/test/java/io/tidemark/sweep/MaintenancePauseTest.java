@@ -95,7 +95,7 @@ final class MaintenancePauseTest {
     }
 
     private AuditReport audit(AuditScope scope) {
-        return new DataIntegrityAudit(bucket, live, env.clock()).run(scope);
+        return new DataIntegrityAudit(bucket, live, env.clock(), Runnable::run).run(scope);
     }
 
     @Test

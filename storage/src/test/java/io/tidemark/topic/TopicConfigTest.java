@@ -11,6 +11,7 @@ import io.tidemark.record.TimestampType;
 import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -127,15 +128,20 @@ final class TopicConfigTest {
 
         assertThat(more.overrides()).isEqualTo(Map.of("retention.ms", "5", "segment.ms", "7"));
         assertThat(given(more.with("segment.ms", "8")).segmentTime()).isEqualTo(Duration.ofMillis(8));
-        assertThat(given(more.without("retention.ms")).overrides()).isEqualTo(Map.of("segment.ms", "7"));
-        assertThat(given(config.without("segment.ms"))).isEqualTo(config);
+        assertThat(given(more.altered(List.of(TopicConfigChange.reset("retention.ms"))))
+                        .overrides())
+                .isEqualTo(Map.of("segment.ms", "7"));
+        assertThat(given(config.altered(List.of(TopicConfigChange.reset("segment.ms")))))
+                .isEqualTo(config);
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", "5"));
     }
 
     @Test
     void unknownConfigCannotBeSetOrRemoved() {
         assertThat(refusal(TopicConfig.DEFAULTS.with("nope", "1")).error()).isEqualTo(KafkaError.INVALID_CONFIG);
-        assertThat(refusal(TopicConfig.DEFAULTS.without("nope")).error()).isEqualTo(KafkaError.INVALID_CONFIG);
+        assertThat(refusal(TopicConfig.DEFAULTS.altered(List.of(TopicConfigChange.reset("nope"))))
+                        .error())
+                .isEqualTo(KafkaError.INVALID_CONFIG);
     }
 
     @Test

@@ -7,8 +7,8 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.ops.audit.AuditRule;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreInterceptor;
@@ -123,8 +123,8 @@ final class CoordinatorCrashTest {
                     .isEmpty();
             assertThat(env.head(partition).offsets().high()).as(description).isLessThanOrEqualTo(2);
         }
-        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock())
-                        .run(AuditScope.everything())
+        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock(), Runnable::run)
+                        .run(TestAudits.EVERYTHING)
                         .findings())
                 .as(description)
                 .filteredOn(finding -> finding.rule() != AuditRule.ORPHANS_ARE_DELETED)

@@ -9,10 +9,11 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.ops.audit.AuditRule;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerEpoch;
@@ -210,7 +211,7 @@ final class RandomTransactionsWithFaults {
         if (random.nextInt(3) == 0) {
             env.clock().advance(Duration.ofHours(25));
         }
-        new MaintenanceRunner(env.objects(), env.items(), env.environment())
+        new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.USUAL)
                 .run(new MaintenanceRequest(Duration.ofMinutes(10), STRUCTURE, Set.of(TopicEnvironment.TOPIC)));
     }
 
@@ -270,8 +271,8 @@ final class RandomTransactionsWithFaults {
     }
 
     private void audit() {
-        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock())
-                        .run(AuditScope.everything())
+        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock(), Runnable::run)
+                        .run(TestAudits.EVERYTHING)
                         .findings())
                 .filteredOn(finding -> finding.rule() != AuditRule.ORPHANS_ARE_DELETED)
                 .isEmpty();

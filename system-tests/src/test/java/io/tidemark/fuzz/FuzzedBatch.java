@@ -12,6 +12,7 @@ import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.TopicConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.CompressionType;
 
@@ -37,7 +38,7 @@ public final class FuzzedBatch implements FuzzedParser {
         boolean isAccepted = false;
         for (BatchValidationSettings rules : topics) {
             Bytes batch = Bytes.wrap(ChangedBatches.withChecksum(input));
-            if (validator.prepare(batch, rules, TestEnvironment.START)
+            if (validator.prepare(batch, rules, Optional.empty(), TestEnvironment.START)
                     instanceof ResultOrError.Success<ValidatedBatch> accepted) {
                 StoredBatch stored = StoredBatch.at(0, accepted.value().bytes()).verified();
                 isAccepted = !stored.records().isEmpty();

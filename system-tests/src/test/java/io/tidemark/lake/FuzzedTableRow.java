@@ -30,7 +30,7 @@ public final class FuzzedTableRow implements FuzzedParser {
         }
         TableSchema.of(columns.value());
         Bytes batch = BatchWriter.plain(List.of(LakeFixture.record(0, parts[1])), Optional.empty());
-        RowConverter converter = new RowConverter(columns.value());
+        RowConverter converter = LakeFixture.converterOf(columns.value());
         converter.rowOf(0, StoredBatch.at(0, batch).records().get(0));
         return converter.rowsWithError() == 0;
     }

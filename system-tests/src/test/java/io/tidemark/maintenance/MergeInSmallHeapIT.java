@@ -61,7 +61,10 @@ final class MergeInSmallHeapIT {
             }
             env.passes(Duration.ofHours(25));
             MaintenanceReport report = new MaintenanceRunner(
-                            new BufferingBucket(store.objects()), env.items(), env.environment())
+                            new BufferingBucket(store.objects()),
+                            env.items(),
+                            env.environment(),
+                            MaintenanceSettings.USUAL)
                     .run(MaintenanceRequest.due(Duration.ofMinutes(10)));
             System.out.println(
                     "merged " + report.done().get(MaintenanceStepName.MERGE) + ", failed " + report.failed());

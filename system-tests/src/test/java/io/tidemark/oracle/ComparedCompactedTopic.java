@@ -6,6 +6,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.StoredBatch;
@@ -96,7 +97,8 @@ final class ComparedCompactedTopic {
         MaintenanceRunner maintenance = new MaintenanceRunner(
                 both.stores().objects(),
                 both.stores().items(),
-                new RuntimeEnvironment(clock, new Random(1), duration -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new Random(1), duration -> {}, Runnable::run),
+                MaintenanceSettings.USUAL);
         MaintenanceReport report =
                 maintenance.run(new MaintenanceRequest(Duration.ofMinutes(5), steps, Set.of(new TopicName(topic))));
         assertThat(report.failed()).isEmpty();

@@ -6,6 +6,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
@@ -95,7 +96,8 @@ final class ComparedRetentionTopic {
                 both.stores().objects(),
                 both.stores().items(),
                 new RuntimeEnvironment(
-                        Clock.offset(Clock.systemUTC(), late), new Random(1), duration -> {}, Runnable::run));
+                        Clock.offset(Clock.systemUTC(), late), new Random(1), duration -> {}, Runnable::run),
+                MaintenanceSettings.USUAL);
         MaintenanceReport report =
                 maintenance.run(new MaintenanceRequest(Duration.ofMinutes(5), steps, Set.of(new TopicName(topic))));
         assertThat(report.failed()).isEmpty();

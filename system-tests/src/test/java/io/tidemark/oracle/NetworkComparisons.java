@@ -200,7 +200,14 @@ public abstract class NetworkComparisons {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     tidemark.services(),
                     "test",
-                    new BrokerSettings(false, Duration.ofMinutes(15), Map.of(), true, Optional.empty()),
+                    new BrokerSettings(
+                            false,
+                            Duration.ofMinutes(15),
+                            Map.of(),
+                            true,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty()),
                     SystemEnvironment.create());
             KafkaConnection connection = KafkaConnection.to(server.bootstrapServers());
             OPEN.add(connection);

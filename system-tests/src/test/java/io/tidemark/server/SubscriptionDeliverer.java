@@ -48,7 +48,7 @@ public final class SubscriptionDeliverer {
                 subscriptions.wakeAll(partition -> {
                     long end = System.nanoTime() + TURN.toNanos();
                     subscriptions.deliver(
-                            partition, subscriber, RequestDeadline.whileWanted(() -> System.nanoTime() < end));
+                            partition, subscriber, RequestDeadline.whileWanted(() -> System.nanoTime() < end), _ -> {});
                 });
                 Thread.sleep(TURN.toMillis());
             }

@@ -3,7 +3,6 @@ package io.tidemark.api.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ErrorTextShortener;
-import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -67,7 +66,8 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
             String where = (place.isEmpty() ? "" : place + ".") + kind + "." + ErrorTextShortener.text(key);
             // Such a name is safe in a path on each host.
             if (TopicName.parse(key) instanceof ResultOrError.Failure) {
-                throw HttpErrorException.at(where, "a name must have 1 to 249 letters of A-Z or a-z, digits, '.', '_' or '-'.");
+                throw HttpErrorException.at(
+                        where, "a name must have 1 to 249 letters of A-Z or a-z, digits, '.', '_' or '-'.");
             }
             children.add(new Entry(key, where, path + "/" + kind + "/" + key, JsonFieldReader.of(where, json, known)));
         });

@@ -112,7 +112,8 @@ final class GroupPlanner {
         planned.add(topic);
         Stream<String> topics =
                 Stream.concat(planned.stream(), api.topicsWithQueueOf(queue.name()).orElse(List.of()).stream());
-        String byDefault = settings(queue).path("dead_letters").asBoolean(true) ? DeadLetterNames.forGroup(queue.name()) : "";
+        String byDefault =
+                settings(queue).path("dead_letters").asBoolean(true) ? DeadLetterNames.forGroup(queue.name()) : "";
         // If the caller may not see the configs, the PUT decides.
         String letters =
                 ClusterView.unlessDenied(() -> configsOf(queue).getOrDefault(LETTERS, byDefault), denial -> "");

@@ -196,7 +196,8 @@ public final class StrictJsonMapper {
     private static List<JsonNode> read(String name, String text, int max, boolean hasRecords) {
         List<JsonNode> values = new ArrayList<>();
         try (JsonParser parser = MAPPER.createParser(text.startsWith("\ufeff") ? text.substring(1) : text)) {
-            JsonTreeReader trees = new JsonTreeReader(name, new SignedZeroParser(parser), MAPPER.getFactory(), hasRecords);
+            JsonTreeReader trees =
+                    new JsonTreeReader(name, new SignedZeroParser(parser), MAPPER.getFactory(), hasRecords);
             while (parser.nextToken() != null) {
                 if (values.size() == max) {
                     throw max == 1

@@ -58,12 +58,14 @@ public enum Consent {
     public static HttpErrorException refusal(List<Need> open) {
         ArrayNode json = StrictJsonMapper.object().arrayNode();
         for (Need need : open) {
-            ObjectNode entry = json.addObject().put("allow", need.consent().word()).put("reason", need.reason());
-            need.change().ifPresent(change -> entry.putObject("change")
-                    .put("config", change.config())
-                    .put("before", change.before())
-                    .put("after", change.after())
-                    .put("deletes", change.deletes()));
+            ObjectNode entry =
+                    json.addObject().put("allow", need.consent().word()).put("reason", need.reason());
+            need.change()
+                    .ifPresent(change -> entry.putObject("change")
+                            .put("config", change.config())
+                            .put("before", change.before())
+                            .put("after", change.after())
+                            .put("deletes", change.deletes()));
         }
         String message = open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To agree, add "
                 + open.stream().map(need -> need.consent().word()).distinct().collect(Collectors.joining(" and "))

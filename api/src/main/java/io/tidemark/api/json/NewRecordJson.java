@@ -120,7 +120,8 @@ public record NewRecordJson(
                 .map(base64 -> RecordDataFormat.base64(base64)
                         // Java's decoder does not ask for the padding, and so it would take most words.
                         .filter(any -> base64.length() % 4 == 0)
-                        .orElseThrow(() -> HttpErrorException.at(where, "value is not valid base64 with its padding. Give text in the field text.")));
+                        .orElseThrow(() -> HttpErrorException.at(
+                                where, "value is not valid base64 with its padding. Give text in the field text.")));
         if (text.isPresent() && value.isPresent() && !text.equals(value)) {
             throw header.invalid("text", "differs from value, which is base64: give only one of them");
         }

@@ -48,7 +48,8 @@ abstract class ConsentTest {
 
         assertThat(alter("retention.ms", ",'allow':[]").text()).contains("CONSENT_NEEDED", "-1 -> 604800000");
         assertThat(alter("retention.ms", ",'allow':[]").json().at("/needs/0/change"))
-                .hasToString("{\"config\":\"retention.ms\",\"before\":\"-1\",\"after\":\"604800000\",\"deletes\":\"records\"}");
+                .hasToString(
+                        "{\"config\":\"retention.ms\",\"before\":\"-1\",\"after\":\"604800000\",\"deletes\":\"records\"}");
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.Item;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.Collections;
@@ -260,7 +261,7 @@ abstract class FirstPageTest {
         long end = 500_000_000_000_000L;
         PartitionHead empty = PartitionHead.empty(0);
         Item head = new PartitionHead(
-                        new PartitionHead.Offsets(end, end, end, end, end),
+                        new PartitionHead.Offsets(end, end, end, end, end, 0, DroppedOffsets.NONE),
                         List.of(),
                         empty.timeIndex(),
                         empty.fencing(),

@@ -316,7 +316,7 @@ abstract class TypedFiltersTest {
         SubscriptionService subscriptions = api.tidemark().subscriptions();
         List<SubscriptionAndPartition> due = new ArrayList<>();
         subscriptions.wakeDueAndMeasureLag(due::add);
-        due.forEach(partition -> subscriptions.deliver(partition, function, RequestDeadline.NONE));
+        due.forEach(partition -> subscriptions.deliver(partition, function, RequestDeadline.NONE, _ -> {}));
         return offsets.toString();
     }
 

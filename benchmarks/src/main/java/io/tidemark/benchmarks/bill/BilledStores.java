@@ -47,7 +47,7 @@ final class BilledStores implements AutoCloseable {
     private static final int PUTS_PER_SEGMENT = 3;
 
     private static final Price PUT_DOLLARS = Price.of(new StoreUsage(
-            new StoreUsage.ItemReads(0, 0, 0, 0),
+            new StoreUsage.ItemReads(0, 0, 0, 0, 0),
             new StoreUsage.ItemWrites(0, 0, 0, 0, 0),
             new StoreUsage.ObjectReads(0, 0, 0),
             new StoreUsage.ObjectWrites(1, 0, 0)));

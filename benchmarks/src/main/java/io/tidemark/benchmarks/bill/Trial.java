@@ -151,7 +151,9 @@ final class Trial implements AutoCloseable {
                 TidemarkSettings.DEFAULT.maxTransactionTimeout(),
                 Map.of(),
                 false,
-                Optional.of(InetSocketAddress.createUnresolved(host, 0)));
+                Optional.of(InetSocketAddress.createUnresolved(host, 0)),
+                Optional.empty(),
+                Optional.empty());
         return KafkaServer.start(address, services, "bill", shared, new SlowServerEnvironment(time));
     }
 

@@ -45,12 +45,8 @@ public final class TypedTimes {
     private final Optional<ZoneId> givenZone;
     private final Runnable usesDefaultZone;
 
-    /** The clock gives the time of day, and the zone of times that name none. */
-    public TypedTimes(Clock clock) {
-        this(clock, Optional.empty(), () -> {});
-    }
-
     /**
+     * @param clock gives the time of day, and the time zone of times that name none
      * @param givenZone that of {@code --zone}. It counts more than the zone of the clock, and than that of a start.
      * @param usesDefaultZone runs for each time that depends on the given zone, or on that of the clock
      */

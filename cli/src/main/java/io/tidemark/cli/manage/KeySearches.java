@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 /** Runs the searches of {@code erase}, in splits once the API offers them, and shows their progress. Used by one thread. */
 final class KeySearches {
     private static final int PAGE_RECORDS = 5_000;
-    private static final List<String> ORIGINS = List.of(DeadLetterNames.QUEUE_ORIGIN_HEADER, DeadLetterNames.SUBSCRIPTION_ORIGIN_HEADER);
+    private static final List<String> ORIGINS =
+            List.of(DeadLetterNames.QUEUE_ORIGIN_HEADER, DeadLetterNames.SUBSCRIPTION_ORIGIN_HEADER);
 
     private final TopicPages pages;
     private final Progress line;

@@ -306,7 +306,8 @@ public final class SubscriptionsCommand implements Runnable {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");
         if (!DeadLetterNames.isForSubscription(name.topic) && !name.name.endsWith("-replay")) {
-            listing.summarize("Its dead letters, if any, stay in the topic " + DeadLetterNames.forSubscription(name.topic, name.name) + ".");
+            listing.summarize("Its dead letters, if any, stay in the topic "
+                    + DeadLetterNames.forSubscription(name.topic, name.name) + ".");
         }
     }
 

@@ -20,7 +20,8 @@ final class TopicLeftovers {
     /** Call this before the deletion, which takes the subscriptions and queues along. */
     static List<String> of(String topic, ApiClient api, RegistryClient registry) {
         Supplier<Stream<String>> ofSubscriptions = () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
-                .map(found -> DeadLetterNames.forSubscription(topic, found.path("subscription_name").asText()));
+                .map(found -> DeadLetterNames.forSubscription(
+                        topic, found.path("subscription_name").asText()));
         Supplier<Stream<String>> ofQueues = () -> QueuesCommand.read(api, Optional.of(topic)).stream()
                 .map(queue -> queue.path("dead_letter_topic").asText(""));
         return Stream.of(

@@ -11,6 +11,7 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TypedTimesTest {
-    private final TypedTimes times =
-            new TypedTimes(Clock.fixed(Instant.parse("2026-05-21T22:30:00Z"), ZoneId.of("Europe/Berlin")));
+    private final TypedTimes times = new TypedTimes(
+            Clock.fixed(Instant.parse("2026-05-21T22:30:00Z"), ZoneId.of("Europe/Berlin")), Optional.empty(), () -> {});
 
     @ParameterizedTest
     @CsvSource({
@@ -118,7 +119,7 @@ class TypedTimesTest {
 
     private static void assertBeginsTheDay(LocalDate day, ZoneId zone) {
         Instant nextNoon = day.plusDays(1).atTime(12, 0).atZone(zone).toInstant();
-        TypedTimes local = new TypedTimes(Clock.fixed(nextNoon, zone));
+        TypedTimes local = new TypedTimes(Clock.fixed(nextNoon, zone), Optional.empty(), () -> {});
 
         Instant first = local.parse(day.toString());
 

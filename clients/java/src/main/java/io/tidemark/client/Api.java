@@ -227,9 +227,7 @@ final class Api implements Cluster {
         String message = error.path("message").asText(error.path("Message").asText());
         String reason = message.isEmpty() ? "no reason given" : message.replaceFirst("(?s)\\.?(\n.*)?$", "");
         if (status == 401 || (status == 403 && !isOwn)) {
-            String advice = answer.blamesClock()
-                    ? CLOCK_ADVICE
-                    : loginAdvice;
+            String advice = answer.blamesClock() ? CLOCK_ADVICE : loginAdvice;
             return root + " has refused " + call + " with status " + status + " (" + reason + "). " + advice;
         }
         if (status == 407) {

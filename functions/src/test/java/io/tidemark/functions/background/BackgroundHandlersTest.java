@@ -96,7 +96,8 @@ class BackgroundHandlersTest {
                                 Optional.empty(),
                                 List.of(),
                                 Duration.ZERO),
-                        10));
+                        10,
+                        /* startsPaused= */ false));
         NewRecord tea = new NewRecord(clock.millis(), Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
         tidemark.produceRecords(new ProduceRecordsRequest(
                 ORDERS,

@@ -158,8 +158,8 @@ class PackagedDeliveryIT {
         Topic topic =
                 HttpErrorConverter.valueOf(log.topics().create(new NewTopic(ORDERS.value(), Optional.of(1), Map.of())));
         HttpErrorConverter.valueOf(log.queues().admin().create(QUEUE, Optional.empty(), List.of()));
-        HttpErrorConverter.valueOf(
-                log.queueFunctions().put(QUEUE, new QueueFunction.Settings(BILLING, Jobs.AT_ONCE, 1, false), 1));
+        HttpErrorConverter.valueOf(log.queueFunctions()
+                .put(QUEUE, new QueueFunction.Settings(BILLING, Jobs.AT_ONCE, 1, false), 1, /* startsPaused= */ false));
         NewRecord job = new NewRecord(-1, Optional.empty(), Optional.of(Bytes.utf8("job")), List.of());
         log.produceRecords(new ProduceRecordsRequest(
                 ORDERS,
@@ -222,7 +222,8 @@ class PackagedDeliveryIT {
                                     Optional.empty(),
                                     List.of("{\"value\":[\"tea\",{\"numeric\":[\">\",1]}]}"),
                                     Duration.ZERO),
-                            10));
+                            10,
+                            /* startsPaused= */ false));
             NewRecord tea = new NewRecord(-1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
             log.produceRecords(new ProduceRecordsRequest(
                     ORDERS,

@@ -130,7 +130,7 @@ final class SampleDeployment implements AutoCloseable {
                             new LogCopy.Stores(stores.objects(), stores.items(), settings.bucket()),
                             ProductionRuntimeEnvironment.create(),
                             (step, total) -> done -> {})
-                    .run(false);
+                    .run(false, _ -> {});
         }
     }
 

@@ -79,7 +79,7 @@ final class DecodedDeliveryTest {
                 Optional.of(false),
                 List.of("{}"),
                 Duration.ZERO);
-        value(env.process.subscriptions().put(filtered, 10));
+        value(env.process.subscriptions().put(filtered, 10, /* startsPaused= */ false));
         append(tagged(id, "02"), tagged(id, "04"));
 
         deliver();
@@ -176,13 +176,14 @@ final class DecodedDeliveryTest {
     void decodeRaisesLayout3() {
         env.log.nameLayout(3);
 
-        assertThat(env.log.process().subscriptions().put(request(true), 10)).isInstanceOf(ResultOrError.Success.class);
+        assertThat(env.log.process().subscriptions().put(request(true), 10, /* startsPaused= */ false))
+                .isInstanceOf(ResultOrError.Success.class);
 
         assertThat(StoreLayout.read(env.log.items())).isEqualTo(5);
     }
 
     private void subscribe(boolean decodes) {
-        value(env.process.subscriptions().put(request(decodes), 10));
+        value(env.process.subscriptions().put(request(decodes), 10, /* startsPaused= */ false));
     }
 
     private static SubscriptionRequest request(boolean decodes) {
@@ -216,6 +217,7 @@ final class DecodedDeliveryTest {
             calls.add(records);
             return answer;
         };
-        due.forEach(partition -> env.process.subscriptions().deliver(partition, function, RequestDeadline.NONE));
+        due.forEach(
+                partition -> env.process.subscriptions().deliver(partition, function, RequestDeadline.NONE, _ -> {}));
     }
 }

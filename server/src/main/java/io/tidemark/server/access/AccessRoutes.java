@@ -58,7 +58,8 @@ public final class AccessRoutes {
     }
 
     private ApiReply putUser(ApiRequest request) {
-        JsonFieldReader body = JsonFieldReader.of(StrictJsonMapper.BODY, secretJson(request), List.of("password", "must_exist"));
+        JsonFieldReader body =
+                JsonFieldReader.of(StrictJsonMapper.BODY, secretJson(request), List.of("password", "must_exist"));
         String password = body.required("password", body.text("password"));
         String name = request.variable("user_name");
         return change(request, store -> {

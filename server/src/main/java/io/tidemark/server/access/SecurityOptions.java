@@ -21,10 +21,6 @@ public record SecurityOptions(Path certificate, Path key, Optional<Issuer> issue
      */
     public record Issuer(String name, String audience, URI keys, String userClaim) {
         public static final String USUAL_USER_CLAIM = "sub";
-
-        public Issuer(String name, String audience, URI keys) {
-            this(name, audience, keys, USUAL_USER_CLAIM);
-        }
     }
 
     /** Leaves out the password. */

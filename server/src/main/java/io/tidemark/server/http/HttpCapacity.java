@@ -27,11 +27,6 @@ record HttpCapacity(
         Duration tick) {
     private static final long HEAP_BYTES_FOR_A_THREAD = 88L << 20;
 
-    /** Returns the limits of a server with a directory, without TLS, for a heap of this size. */
-    static HttpCapacity ofHeap(long heapBytes, Duration tick) {
-        return of(new ServerHeap(heapBytes, ServerHeap.Stores.DIRECTORY, false), tick);
-    }
-
     static HttpCapacity of(ServerHeap heap, Duration tick) {
         return new HttpCapacity(
                 heap.newBudget(ServerPool.HTTP_CONNECTIONS),

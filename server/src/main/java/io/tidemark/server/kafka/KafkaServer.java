@@ -102,7 +102,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private final GroupBudgets groupMemory;
 
     /** Is always empty. Its metrics stay, because dashboards may name them. */
-
     private KafkaServer(
             ServerSocketChannel socket,
             TidemarkServices services,

@@ -70,7 +70,9 @@ public final class QuotaRoutes {
     private ApiReply alter(ApiRequest request) {
         JsonNode json = StrictJsonMapper.read(request.text());
         JsonFieldReader body = JsonFieldReader.of(
-                StrictJsonMapper.BODY, json, List.of(USER, CLIENT_ID, ClientQuotas.PRODUCER_RATE, ClientQuotas.CONSUMER_RATE));
+                StrictJsonMapper.BODY,
+                json,
+                List.of(USER, CLIENT_ID, ClientQuotas.PRODUCER_RATE, ClientQuotas.CONSUMER_RATE));
         Map<String, String> entity = new HashMap<>();
         TYPES.forEach((field, type) -> body.text(field).ifPresent(name -> entity.put(type, name)));
         Map<String, Optional<Long>> rates = new HashMap<>();

@@ -37,7 +37,7 @@ public final class TestIssuer {
     }
 
     public SecurityOptions.Issuer options() {
-        return new SecurityOptions.Issuer(NAME, AUDIENCE, keys.toUri());
+        return new SecurityOptions.Issuer(NAME, AUDIENCE, keys.toUri(), SecurityOptions.Issuer.USUAL_USER_CLAIM);
     }
 
     /** Returns a token for the user {@code jwt:SUBJECT}. With a negative lifetime it has expired. */

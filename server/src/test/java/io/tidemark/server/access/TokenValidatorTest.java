@@ -204,7 +204,8 @@ final class TokenValidatorTest {
     }
 
     private static SecurityOptions.Issuer withKeys(URI keys) {
-        return new SecurityOptions.Issuer(TestIssuer.NAME, TestIssuer.AUDIENCE, keys);
+        return new SecurityOptions.Issuer(
+                TestIssuer.NAME, TestIssuer.AUDIENCE, keys, SecurityOptions.Issuer.USUAL_USER_CLAIM);
     }
 
     private static void assertRefused(TokenValidator tokens, String token, String reason) {

@@ -106,7 +106,7 @@ class HttpLimitsIT {
     void requestsWithUnfinishedBodiesDoNotDelayOtherRequests() throws Exception {
         // Without ticks, the server closes no stalled request. A request that waits for one would never be answered.
         server.close();
-        start(new ServerApiHost(HttpCapacity.ofHeap(768L << 20, Duration.ofHours(1)), List.of()).started());
+        start(new ServerApiHost(ServerApiHost.capacityOf(768L << 20, Duration.ofHours(1)), List.of()).started());
         byte[] part = (UPLOAD + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(1_000))
                 .getBytes(StandardCharsets.ISO_8859_1);
         List<Socket> unfinished = new ArrayList<>();

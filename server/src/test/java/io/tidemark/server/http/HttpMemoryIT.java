@@ -39,7 +39,7 @@ class HttpMemoryIT {
     private static final int VALUE_BYTES = 5_700_000;
     private static final int UPLOAD_BYTES = 5_000_000;
 
-    private final HttpCapacity capacity = HttpCapacity.ofHeap(256L << 20, Duration.ofDays(1));
+    private final HttpCapacity capacity = ServerApiHost.capacityOf(256L << 20, Duration.ofDays(1));
     private final ServerApiHost server = new ServerApiHost(capacity, List.of());
     private final List<Socket> sockets = new ArrayList<>();
 

@@ -64,7 +64,7 @@ class HttpStrangersIT {
 
     @Test
     void strangersAreClosedForMemoryBeforeAnIdleUser() throws IOException {
-        HttpCapacity capacity = HttpCapacity.ofHeap(256L << 20, NEVER);
+        HttpCapacity capacity = ServerApiHost.capacityOf(256L << 20, NEVER);
         int port = port(capacity);
         Socket user = tls(port);
         assertServed(user);
@@ -97,7 +97,7 @@ class HttpStrangersIT {
     @Test
     void newUserGetsInWhenIdleUsersHaveAllTheMemory() throws IOException {
         long heapBytes = 32L << 20;
-        int port = port(HttpCapacity.ofHeap(heapBytes, NEVER));
+        int port = port(ServerApiHost.capacityOf(heapBytes, NEVER));
 
         for (int i = 0; i < heapBytes / 32 / HttpConnections.TLS_BYTES; i++) {
             assertServed(tls(port));
@@ -106,7 +106,7 @@ class HttpStrangersIT {
 
     @Test
     void connectionWithoutALoginIsClosedAfterTenTicks() throws IOException {
-        int port = port(HttpCapacity.ofHeap(256L << 20, Duration.ofMillis(300)));
+        int port = port(ServerApiHost.capacityOf(256L << 20, Duration.ofMillis(300)));
         Socket user =
                 ConditionWaiter.until(() -> loggedIn(port), Optional::isPresent).orElseThrow();
 

@@ -21,7 +21,7 @@ class LambdaInvokeApiIT {
 
     @AutoClose
     private static final ServerApiHost SERVER = new ServerApiHost(
-                    HttpCapacity.ofHeap(768L << 20, Duration.ofSeconds(1)),
+                    ServerApiHost.capacityOf(768L << 20, Duration.ofSeconds(1)),
                     List.of(new FixedJob("echo", event -> event), new FixedJob("broken", event -> {
                         throw new IllegalStateException("no luck");
                     })))

@@ -29,7 +29,7 @@ final class LongRequestsIT {
     private static final String RECORDS = InMemoryApiClient.TOPICS + "/t/records";
     private static final Map<String, String> JSON = Map.of("content-type", "application/json");
 
-    private final HttpCapacity capacity = HttpCapacity.ofHeap(768L << 20, Duration.ofDays(1));
+    private final HttpCapacity capacity = ServerApiHost.capacityOf(768L << 20, Duration.ofDays(1));
     private final ServerApiHost server = new ServerApiHost(capacity, List.of());
     private final CompletableFuture<ApiReply> end = new CompletableFuture<>();
 

@@ -11,6 +11,7 @@ import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.common.Bytes;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.Security;
+import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +36,7 @@ public final class ServerApiHost implements ApiHost {
     private @Nullable HttpListener listener;
 
     public ServerApiHost() {
-        this(HttpCapacity.ofHeap(768L << 20, Duration.ofSeconds(1)), List.of());
+        this(capacityOf(768L << 20, Duration.ofSeconds(1)), List.of());
     }
 
     ServerApiHost(HttpCapacity capacity, List<Job> jobs) {
@@ -123,5 +124,10 @@ public final class ServerApiHost implements ApiHost {
     @Override
     public void close() {
         stop(Duration.ZERO);
+    }
+
+    /** Returns the capacity of a server with this heap, on a data directory and without TLS. */
+    static HttpCapacity capacityOf(long heapBytes, Duration tick) {
+        return HttpCapacity.of(new ServerHeap(heapBytes, ServerHeap.Stores.DIRECTORY, false), tick);
     }
 }

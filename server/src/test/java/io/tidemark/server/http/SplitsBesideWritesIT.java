@@ -39,7 +39,7 @@ final class SplitsBesideWritesIT {
     private static final Map<String, String> JSON = Map.of("content-type", "application/json");
 
     private final ServerApiHost server =
-            new ServerApiHost(HttpCapacity.ofHeap(192L << 20, Duration.ofDays(1)), List.of());
+            new ServerApiHost(ServerApiHost.capacityOf(192L << 20, Duration.ofDays(1)), List.of());
     private final ExecutorService callers = Executors.newCachedThreadPool();
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     private final AtomicBoolean hasAskedForAPlace = new AtomicBoolean();

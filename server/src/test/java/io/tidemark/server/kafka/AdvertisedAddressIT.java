@@ -20,7 +20,8 @@ final class AdvertisedAddressIT {
     @Test
     void metadataOfStandaloneServerListsOnlyItsAdvertisedAddress() throws Exception {
         Optional<InetSocketAddress> address = Optional.of(InetSocketAddress.createUnresolved("log.example.com", 0));
-        BrokerSettings settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, address);
+        BrokerSettings settings = new BrokerSettings(
+                true, Duration.ofMinutes(15), Map.of(), true, address, Optional.empty(), Optional.empty());
         try (TestServer store = new TestServer()) {
             ServerRegistry registry = store.process().servers();
             Server crashed = registry.join("old.example.com", 9092, "crashed", Optional.empty());

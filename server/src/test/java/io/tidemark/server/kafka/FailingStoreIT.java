@@ -99,7 +99,15 @@ final class FailingStoreIT {
         FaultInjector loads = new FaultInjector().fail(StoreCall::isHeadUpdate);
 
         try (KafkaServer next = server.another(
-                        new BrokerSettings(true, Duration.ofMinutes(1), Map.of(), true, Optional.empty()), loads);
+                        new BrokerSettings(
+                                true,
+                                Duration.ofMinutes(1),
+                                Map.of(),
+                                true,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()),
+                        loads);
                 RawClient client = new RawClient(TestServer.port(next))) {
             ConditionWaiter.holds("all 8 loads have failed", () -> loads.count(CallType.UPDATE) >= 8);
 

@@ -58,6 +58,8 @@ final class GroupConfigsIT {
                     "group.streams.assignment.interval.ms", "0",
                     "group.streams.initial.rebalance.delay.ms", "0"),
             true,
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
 
     @ParameterizedTest
@@ -88,8 +90,14 @@ final class GroupConfigsIT {
         try (TestServer server = new TestServer(clock, StoreInterceptor.NONE);
                 RawClient client = new RawClient(server.port())) {
             int epoch = join(client, "billing").memberEpoch();
-            BrokerSettings withoutGroups =
-                    new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), false, Optional.empty());
+            BrokerSettings withoutGroups = new BrokerSettings(
+                    true,
+                    Duration.ofMinutes(15),
+                    Map.of(),
+                    false,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
             try (KafkaServer other = server.another(withoutGroups, StoreInterceptor.NONE);
                     RawClient admin = new RawClient(TestServer.port(other))) {
                 assertThat(new GroupRequests(admin).errorOf(setting("billing", HEARTBEAT, "7000")))

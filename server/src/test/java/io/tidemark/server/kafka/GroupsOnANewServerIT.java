@@ -56,7 +56,9 @@ final class GroupsOnANewServerIT {
                     "group.share.heartbeat.interval.ms", "500",
                     "group.share.assignment.interval.ms", "0"),
             false,
-            MultiServerGroupsIT.SHARED.advertised()));
+            MultiServerGroupsIT.SHARED.advertised(),
+            Optional.empty(),
+            Optional.empty()));
 
     private int nextPort;
 

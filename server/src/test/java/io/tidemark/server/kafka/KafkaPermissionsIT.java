@@ -444,7 +444,14 @@ final class KafkaPermissionsIT {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         env.process().services(),
                         "cluster",
-                        new BrokerSettings(false, Duration.ofMinutes(1), Map.of(), true, Optional.empty()),
+                        new BrokerSettings(
+                                false,
+                                Duration.ofMinutes(1),
+                                Map.of(),
+                                true,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()),
                         Optional.of(security),
                         SystemEnvironment.create());
                 RawClient client = RawClient.overTls(server.certificates(), second.bootstrapServers())

@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Nightly
 final class KafkaReadCostIT {
     /** A coordinator of groups would read in the background. */
-    private static final BrokerSettings WITHOUT_GROUPS =
-            new BrokerSettings(false, Duration.ofMinutes(15), Map.of(), false, Optional.empty());
+    private static final BrokerSettings WITHOUT_GROUPS = new BrokerSettings(
+            false, Duration.ofMinutes(15), Map.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final int FETCH_VERSION_WITH_NAMES = 12;
 

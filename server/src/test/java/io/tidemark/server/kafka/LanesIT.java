@@ -21,7 +21,9 @@ final class LanesIT {
             Duration.ofMinutes(15),
             Map.of(),
             true,
-            Optional.of(InetSocketAddress.createUnresolved("localhost", 0)));
+            Optional.of(InetSocketAddress.createUnresolved("localhost", 0)),
+            Optional.empty(),
+            Optional.empty());
 
     @Test
     void onlyAClientWithLanesSeesThemAndItCommitsATransactionOverAll() throws Exception {

@@ -80,7 +80,13 @@ final class MonitorsIT {
     @BeforeAll
     static void start() throws Exception {
         store = new TestServer(new BrokerSettings(
-                false, MultiServerGroupsIT.SHARED.maxTransactionTimeout(), Map.of(), false, Optional.empty()));
+                false,
+                MultiServerGroupsIT.SHARED.maxTransactionTimeout(),
+                Map.of(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
         int port = FreePort.find();
         BrokerSettings settings = TestServer.settingsWithBootstrapPort(port);
         servers = List.of(store.anotherAt(port, settings), store.anotherAt(0, settings));

@@ -30,7 +30,9 @@ final class MultiServerGroupsIT {
             Duration.ofMinutes(15),
             Map.of("group.initial.rebalance.delay.ms", "0"),
             false,
-            Optional.of(InetSocketAddress.createUnresolved("127.0.0.1", 0)));
+            Optional.of(InetSocketAddress.createUnresolved("127.0.0.1", 0)),
+            Optional.empty(),
+            Optional.empty());
 
     private static final List<String> GROUPS = List.of("a", "b", "c", "d", "e", "f", "g", "h");
 

@@ -44,8 +44,8 @@ import org.junit.jupiter.api.Test;
 @Nightly
 final class StartWithManyOffsetCommitsIT {
     private static final TopicPartition OFFSETS = new TopicPartition(new TopicName("__consumer_offsets"), 0);
-    private static final BrokerSettings WITHOUT_GROUPS =
-            new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), false, Optional.empty());
+    private static final BrokerSettings WITHOUT_GROUPS = new BrokerSettings(
+            true, Duration.ofMinutes(15), Map.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final int COMMITS = Integer.getInteger("tidemark.commits", 5_000);
 

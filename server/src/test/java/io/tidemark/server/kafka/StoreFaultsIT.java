@@ -72,6 +72,8 @@ final class StoreFaultsIT {
             Duration.ofMinutes(15),
             Map.of("group.initial.rebalance.delay.ms", "0", "group.consumer.assignment.interval.ms", "0"),
             true,
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
 
     private static final Set<Errors> WHILE_LOADING =

@@ -58,6 +58,8 @@ public final class TestServer implements AutoCloseable {
             Duration.ofMinutes(15),
             Map.of("group.initial.rebalance.delay.ms", "0", "group.consumer.assignment.interval.ms", "0"),
             true,
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
 
     private final EmbeddedStore store = EmbeddedStore.inMemory();
@@ -97,8 +99,14 @@ public final class TestServer implements AutoCloseable {
         });
         long maxTimeoutMs = Long.parseLong(configs.getOrDefault("transaction.max.timeout.ms", "900000"));
         boolean createsTopics = Boolean.parseBoolean(configs.getOrDefault("auto.create.topics.enable", "true"));
-        return new TestServer(
-                new BrokerSettings(createsTopics, Duration.ofMillis(maxTimeoutMs), groups, true, Optional.empty()));
+        return new TestServer(new BrokerSettings(
+                createsTopics,
+                Duration.ofMillis(maxTimeoutMs),
+                groups,
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     }
 
     /** Starts a server that also lists itself under a bootstrap address. */

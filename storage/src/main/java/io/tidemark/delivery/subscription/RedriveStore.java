@@ -15,8 +15,6 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Finds the redrive of a subscription, and the other way round. A redrive is a second subscription, which sends the dead
@@ -43,7 +41,8 @@ public final class RedriveStore {
 
     /** Returns the redrive of a subscription, also if the subscription has turned its dead letters off since. */
     Optional<Subscription> of(TopicName topic, SubscriptionName owner) {
-        return liveTopic(DeadLetterNames.forSubscription(topic.value(), owner.value())).flatMap(letters -> find(letters, NAME));
+        return liveTopic(DeadLetterNames.forSubscription(topic.value(), owner.value()))
+                .flatMap(letters -> find(letters, NAME));
     }
 
     /** Returns the topic whose records a subscription sends. For a redrive, that is the topic of its owner. */

@@ -29,8 +29,4 @@ public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> top
     public static AuditScope quick() {
         return new AuditScope(false, DEFAULT_MAX_ORPHAN_AGE);
     }
-
-    public static AuditScope everything() {
-        return new AuditScope(true, DEFAULT_MAX_ORPHAN_AGE);
-    }
 }

@@ -71,10 +71,6 @@ public final class DataIntegrityAudit {
     private final int partitionsAtOnce;
     private final Map<String, Long> objectSizes;
 
-    public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock) {
-        this(objects, items, clock, Runnable::run);
-    }
-
     /** @param executor runs the downloads of one partition side by side */
     public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock, Executor executor) {
         this(objects, items, clock, executor, 1, Map.of());

@@ -132,10 +132,6 @@ public final class LogCopy {
         this.maxKeys = maxKeys;
     }
 
-    public Summary run(boolean isDeep) {
-        return run(isDeep, until -> {});
-    }
-
     /**
      * Copies the log, or what an earlier run has left of it. The message of an exception says what to do.
      *

@@ -98,13 +98,9 @@ public final class QueueFunctionService {
      * Gives a queue a function, or changes its settings. That also ends the pause after a refusal.
      *
      * @param maxFunctions how many queues may have one
+     * @param startsPaused whether a new function is paused. One that exists keeps its state.
      * @return whether the queue had no function before
      */
-    public ResultOrError<Boolean> put(QueueName name, Settings settings, int maxFunctions) {
-        return put(name, settings, maxFunctions, false);
-    }
-
-    /** @param startsPaused whether a new function is paused. One that exists keeps its state. */
     public ResultOrError<Boolean> put(QueueName name, Settings settings, int maxFunctions, boolean startsPaused) {
         Stop first = startsPaused ? Stop.ALL : Stop.NONE;
         // The description completes a creation that has stopped. The item is read before the queue is opened, so

@@ -12,7 +12,8 @@ final class DeadLetterTopicType implements ConfigType {
     public Optional<String> normalized(String given) {
         return Optional.of(given.trim())
                 .filter(name -> name.isEmpty()
-                        || (DeadLetterNames.isForQueues(name) && TopicName.parse(name) instanceof ResultOrError.Success));
+                        || (DeadLetterNames.isForQueues(name)
+                                && TopicName.parse(name) instanceof ResultOrError.Success));
     }
 
     @Override

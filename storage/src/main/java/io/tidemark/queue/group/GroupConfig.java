@@ -36,17 +36,9 @@ public final class GroupConfig {
         this.overrides = Map.copyOf(overrides);
     }
 
-    /** Returns the configs in which exactly these values are set, or INVALID_CONFIG. */
-    public static ResultOrError<GroupConfig> of(Map<String, String> overrides) {
-        return DEFAULTS.altered(new TreeMap<>(overrides)
-                .entrySet().stream()
-                        .map(override -> TopicConfigChange.set(override.getKey(), override.getValue()))
-                        .toList());
-    }
-
     /**
-     * Works like {@link #of}, but accepts names that this release does not know, because a later release may have stored
-     * them. They have no effect, and stay through {@link #altered}.
+     * Returns the configs with these values. Accepts names that this release does not know, because a later release may
+     * have stored them. They have no effect, and stay through {@link #altered}.
      */
     public static ResultOrError<GroupConfig> ofStored(Map<String, String> overrides) {
         ResultOrError<GroupConfig> config = ResultOrError.of(new GroupConfig(overrides));

@@ -20,9 +20,6 @@ public record StoreUsage(
      * @param halfReadUnits the same for eventually consistent reads, which cost half. They are not in {@code readUnits}.
      */
     public record ItemReads(long gets, long queries, long returned, long readUnits, long halfReadUnits) {
-        public ItemReads(long gets, long queries, long returned, long readUnits) {
-            this(gets, queries, returned, readUnits, 0);
-        }
 
         /** Returns the read units that DynamoDB charges for both kinds of reads. */
         public double chargedUnits() {

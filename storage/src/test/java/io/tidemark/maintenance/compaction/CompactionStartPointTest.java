@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -87,7 +88,7 @@ final class CompactionStartPointTest {
         TopicId id = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
         Topic topic = new Topic(new TopicName("orders"), id, 1, TopicConfig.DEFAULTS, NOW, false, Optional.empty());
         PartitionHead head = new PartitionHead(
-                new PartitionHead.Offsets(low, 400, 400, 400, cleaned),
+                new PartitionHead.Offsets(low, 400, 400, 400, cleaned, 0, DroppedOffsets.NONE),
                 List.of(),
                 new PartitionHead.TimeIndexState(-1, 1, 0),
                 new PartitionHead.Fencing(0, 0, 0),

@@ -28,6 +28,7 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -47,7 +48,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class AuditTest extends AuditTestLog {
     @Test
     void auditOfValidDataReportsNothing() {
-        assertThat(env.head(partition).offsets()).isEqualTo(new PartitionHead.Offsets(0, HIGH, SEALED, MERGED, 0));
+        assertThat(env.head(partition).offsets())
+                .isEqualTo(new PartitionHead.Offsets(0, HIGH, SEALED, MERGED, 0, 0, DroppedOffsets.NONE));
         assertThat(env.audit(QUICK).findings()).isEmpty();
 
         AuditReport deep = env.audit(DEEP);
@@ -65,7 +67,8 @@ final class AuditTest extends AuditTestLog {
         new DataIntegrityAudit(
                         env.objects(watched),
                         env.items(watched),
-                        env.environment().clock())
+                        env.environment().clock(),
+                        Runnable::run)
                 .run(DEEP);
 
         assertThat(watched.count()).isPositive();
@@ -263,7 +266,8 @@ final class AuditTest extends AuditTestLog {
         AuditReport report = new DataIntegrityAudit(
                         env.objects(watched),
                         env.items(watched),
-                        env.environment().clock())
+                        env.environment().clock(),
+                        Runnable::run)
                 .run(new AuditScope(true, Duration.ofDays(30)));
 
         assertThat(report.findings()).isEmpty();

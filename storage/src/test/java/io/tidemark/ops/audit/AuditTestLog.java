@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  */
 abstract class AuditTestLog {
     static final AuditScope QUICK = AuditScope.quick();
-    static final AuditScope DEEP = AuditScope.everything();
+    static final AuditScope DEEP = TestAudits.EVERYTHING;
     static final int MERGED = 40;
     static final int SEALED = 56;
     static final int HIGH = 60;

@@ -66,7 +66,7 @@ final class PlacesAuditTest {
     void deepAuditFindsAMissingSpan() {
         changeSpans(spans -> spans.remove(2));
 
-        assertFound(AuditScope.everything(), "leaves out a batch");
+        assertFound(TestAudits.EVERYTHING, "leaves out a batch");
     }
 
     @Test
@@ -74,7 +74,7 @@ final class PlacesAuditTest {
         changeSpan(
                 2, s -> new Span(s.baseOffset(), s.lastOffset(), s.position(), s.sizeBytes(), s.maxTimestampMs() - 1));
 
-        assertFound(AuditScope.everything(), "wrong timestamp");
+        assertFound(TestAudits.EVERYTHING, "wrong timestamp");
     }
 
     @Test
@@ -83,7 +83,7 @@ final class PlacesAuditTest {
                 2,
                 s -> new Span(s.baseOffset(), s.lastOffset(), s.position() + 1, s.sizeBytes() - 1, s.maxTimestampMs()));
 
-        assertFound(AuditScope.everything(), "does not begin with its first batch");
+        assertFound(TestAudits.EVERYTHING, "does not begin with its first batch");
     }
 
     @Test
@@ -91,7 +91,7 @@ final class PlacesAuditTest {
         changeSpan(
                 2, s -> new Span(s.baseOffset(), s.lastOffset(), s.position(), s.sizeBytes() / 2, s.maxTimestampMs()));
 
-        assertFound(AuditScope.everything(), "does not end with its last batch");
+        assertFound(TestAudits.EVERYTHING, "does not end with its last batch");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.simulation.FaultInjector;
@@ -64,7 +65,7 @@ final class TransactionAuditTest {
     void auditOfValidTransactionsFindsNothing(Stage stage) {
         moveTo(stage);
         assertThat(audit(AuditScope.quick())).isEmpty();
-        assertThat(audit(AuditScope.everything())).isEmpty();
+        assertThat(audit(TestAudits.EVERYTHING)).isEmpty();
     }
 
     @ParameterizedTest
@@ -134,7 +135,7 @@ final class TransactionAuditTest {
             return;
         }
         env.clock().advance(stage == Stage.PAGE ? Duration.ofMinutes(11) : Duration.ofHours(25));
-        new MaintenanceRunner(env.objects(), env.items(), env.environment())
+        new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.USUAL)
                 .run(new MaintenanceRequest(
                         Duration.ofMinutes(1),
                         Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE),
@@ -154,13 +155,13 @@ final class TransactionAuditTest {
     }
 
     private List<AuditFinding> audit(AuditScope scope) {
-        return new DataIntegrityAudit(env.objects(), env.items(), env.clock())
+        return new DataIntegrityAudit(env.objects(), env.items(), env.clock(), Runnable::run)
                 .run(scope)
                 .findings();
     }
 
     private void assertFound(String detail) {
-        assertThat(audit(AuditScope.everything()))
+        assertThat(audit(TestAudits.EVERYTHING))
                 .containsExactly(new AuditFinding(AuditRule.TRANSACTION_IS_CONSISTENT, "orders-0", detail));
     }
 }

@@ -130,7 +130,7 @@ final class LogCopyTest {
     }
 
     private LogCopy.Summary copy(LogCopy.Stores from, StoreInterceptor writes, int maxKeys) {
-        return copier(from, writes, maxKeys).run(true);
+        return copier(from, writes, maxKeys).run(true, _ -> {});
     }
 
     private LogCopy copier(LogCopy.Stores from, StoreInterceptor writes, int maxKeys) {
@@ -755,7 +755,7 @@ final class LogCopyTest {
             SubscriptionService subscriptions =
                     new TestProcess(stored.objects(), stored.items(), source.environment()).subscriptions();
             Subscription first = subscriptions.listAll(name -> true).get(0);
-            subscriptions.seekToTime(first.topic(), first.name().value(), 0);
+            subscriptions.seekToTime(first.topic(), first.name().value(), 0, _ -> true);
             TestEnvironment.value(
                     subscriptions.resume(first.topic(), first.name().value()));
             TestEnvironment.value(
@@ -936,7 +936,7 @@ final class LogCopyTest {
         });
 
         AuditReport audit = copier(new LogCopy.Stores(source.objects(), source.items(), ""), calls, 5)
-                .run(false)
+                .run(false, _ -> {})
                 .audit();
 
         assertThat(audit.findings()).hasSize(2);

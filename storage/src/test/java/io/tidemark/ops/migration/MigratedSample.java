@@ -6,8 +6,8 @@ import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.ops.migration.release.Answers;
 import io.tidemark.ops.migration.release.JavaApi;
 import io.tidemark.ops.migration.release.ReleaseApi;
@@ -218,8 +218,8 @@ public final class MigratedSample {
     }
 
     private void assertAudited() {
-        assertThat(new DataIntegrityAudit(objects, items, clock)
-                        .run(AuditScope.everything())
+        assertThat(new DataIntegrityAudit(objects, items, clock, Runnable::run)
+                        .run(TestAudits.EVERYTHING)
                         .findings())
                 .isEmpty();
     }

@@ -13,8 +13,8 @@ import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.ops.copy.LogCopy;
 import io.tidemark.ops.migration.release.JavaApi;
 import io.tidemark.record.StoredBatch;
@@ -105,8 +105,8 @@ final class ReleasedDeploymentTest {
 
         assertThat(keys("")).filteredOn(segments::contains).hasSize(1);
         assertRecordsAreIn(log());
-        assertThat(new DataIntegrityAudit(store.objects(), table(TABLE), clock)
-                        .run(AuditScope.everything())
+        assertThat(new DataIntegrityAudit(store.objects(), table(TABLE), clock, Runnable::run)
+                        .run(TestAudits.EVERYTHING)
                         .findings())
                 .isEmpty();
     }
@@ -143,7 +143,7 @@ final class ReleasedDeploymentTest {
                         new LogCopy.Stores(to.objects(), to.items(), ""),
                         environment,
                         (step, total) -> done -> {})
-                .run(true);
+                .run(true, _ -> {});
     }
 
     static void assertRecordsAreIn(TestProcess log) {

@@ -6,8 +6,8 @@ import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.ops.migration.release.JavaApi;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.ManualClock;
@@ -68,8 +68,8 @@ final class ReleasedErasuresTest {
         maintainForDays(3);
 
         assertThat(values("repaired")).containsExactly("ann0", "bob0", "ann2", "bob2");
-        assertThat(new DataIntegrityAudit(store.objects(), store.items(), clock)
-                        .run(AuditScope.everything())
+        assertThat(new DataIntegrityAudit(store.objects(), store.items(), clock, Runnable::run)
+                        .run(TestAudits.EVERYTHING)
                         .findings())
                 .isEmpty();
     }

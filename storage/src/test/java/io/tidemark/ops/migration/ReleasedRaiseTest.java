@@ -168,7 +168,7 @@ class ReleasedRaiseTest {
                             new LogCopy.Stores(target.objects(), target.items(), ""),
                             environment(sample.clock()),
                             (step, total) -> done -> {})
-                    .run(true);
+                    .run(true, _ -> {});
 
             assertThat(summary.audit().findings()).isEmpty();
             assertThat(reads.calls()).noneMatch(StoreCall::isWrite);

@@ -7,8 +7,8 @@ import io.tidemark.layout.TableIdItem;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -57,8 +57,8 @@ final class ReleasedRestoreTest {
         assertThat(maintainAfter(Duration.ofMinutes(2)).done()).containsKey(MaintenanceStepName.SEAL);
 
         ReleasedDeploymentTest.assertRecordsAreIn(log);
-        assertThat(new DataIntegrityAudit(store.objects(), table, clock)
-                        .run(AuditScope.everything())
+        assertThat(new DataIntegrityAudit(store.objects(), table, clock, Runnable::run)
+                        .run(TestAudits.EVERYTHING)
                         .findings())
                 .isEmpty();
     }

@@ -393,7 +393,8 @@ final class RestorableLog {
         return new DataIntegrityAudit(
                         bucket(StoreInterceptor.NONE),
                         table(StoreInterceptor.NONE),
-                        environment().clock())
+                        environment().clock(),
+                        Runnable::run)
                 .run(new AuditScope(true, DAY, Set.of(ORDERS.topic())));
     }
 
@@ -451,6 +452,6 @@ final class RestorableLog {
                 new LogCopy.Stores(target.objects(), target.items(), ""),
                 environment(),
                 (step, total) -> done -> {});
-        assertThat(copy.run(true).audit().findings()).isEmpty();
+        assertThat(copy.run(true, _ -> {}).audit().findings()).isEmpty();
     }
 }

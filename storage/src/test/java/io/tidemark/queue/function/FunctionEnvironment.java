@@ -132,7 +132,8 @@ final class FunctionEnvironment {
     }
 
     void setFunction(int concurrency, int batchSize) {
-        value(functions.put(QUEUE, new Settings("function", concurrency, batchSize, false), 100));
+        value(functions.put(
+                QUEUE, new Settings("function", concurrency, batchSize, false), 100, /* startsPaused= */ false));
     }
 
     void answer(Function<Invocation, Answer> newFunction) {

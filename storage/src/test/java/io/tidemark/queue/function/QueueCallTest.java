@@ -226,7 +226,7 @@ final class QueueCallTest {
         var json = new DeliveredRecord.Json("AVRO", 1, Bytes.wrap(new byte[2_000_000]));
         env.deliver.useDecoders(() -> record -> record.withJson(Optional.empty(), Optional.of(json)));
         env.append(0, "a", "b", "c");
-        value(env.functions.put(QUEUE, new Settings("function", 1, 10, true), 100));
+        value(env.functions.put(QUEUE, new Settings("function", 1, 10, true), 100, /* startsPaused= */ false));
 
         env.seconds(1);
 
@@ -244,7 +244,7 @@ final class QueueCallTest {
             return record;
         });
         env.append(0, "a", "b", "c", "d");
-        value(env.functions.put(QUEUE, new Settings("function", 2, 10, true), 100));
+        value(env.functions.put(QUEUE, new Settings("function", 2, 10, true), 100, /* startsPaused= */ false));
 
         env.seconds(22);
 
@@ -261,7 +261,7 @@ final class QueueCallTest {
             return record;
         });
         env.append(0, "a");
-        value(env.functions.put(QUEUE, new Settings("function", 1, 10, true), 100));
+        value(env.functions.put(QUEUE, new Settings("function", 1, 10, true), 100, /* startsPaused= */ false));
 
         env.seconds(2);
 

@@ -32,7 +32,7 @@ final class QueueFunctionServiceTest {
     void putSetsReadCommittedAndTheWaitUnlessTheGroupHasChosen() {
         QueueName chosen = new QueueName(new TopicName("orders"), new GroupId("other"));
         env.createQueue(chosen);
-        value(env.functions.put(chosen, SETTINGS, 100));
+        value(env.functions.put(chosen, SETTINGS, 100, /* startsPaused= */ false));
         env.configure("share.isolation.level", "read_uncommitted");
         env.configure("tidemark.retry.backoff.ms", 0);
 
@@ -50,9 +50,14 @@ final class QueueFunctionServiceTest {
         QueueName other = new QueueName(QUEUE.topic(), new GroupId("other"));
         env.createQueue(other);
 
-        assertThat(value(env.functions.put(QUEUE, SETTINGS, 1))).isTrue();
-        assertThat(value(env.functions.put(QUEUE, SETTINGS, 1))).isFalse();
-        assertThat(env.functions.put(other, SETTINGS, 1).toString()).contains("POLICY_VIOLATION", "At most 1 queues");
+        assertThat(value(env.functions.put(QUEUE, SETTINGS, 1, /* startsPaused= */ false)))
+                .isTrue();
+        assertThat(value(env.functions.put(QUEUE, SETTINGS, 1, /* startsPaused= */ false)))
+                .isFalse();
+        assertThat(env.functions
+                        .put(other, SETTINGS, 1, /* startsPaused= */ false)
+                        .toString())
+                .contains("POLICY_VIOLATION", "At most 1 queues");
     }
 
     @Test
@@ -113,7 +118,8 @@ final class QueueFunctionServiceTest {
         env.createQueue(QUEUE);
         env.append(0, "a");
 
-        assertThat(value(env.functions.put(QUEUE, SETTINGS, 1))).isTrue();
+        assertThat(value(env.functions.put(QUEUE, SETTINGS, 1, /* startsPaused= */ false)))
+                .isTrue();
         env.seconds(1);
 
         assertThat(env.calls).hasSize(1);
@@ -124,7 +130,7 @@ final class QueueFunctionServiceTest {
         env.append(0, "a");
         env.setFunction(1, 1);
         env.seconds(5);
-        value(env.log.process().queues().admin().seek(QUEUE, QueueEntry.EARLIEST));
+        value(env.log.process().queues().admin().seek(QUEUE, QueueEntry.EARLIEST, _ -> true));
 
         env.functions.restart(QUEUE);
         env.seconds(1);
@@ -149,7 +155,7 @@ final class QueueFunctionServiceTest {
     void damagedFunctionStopsNoOtherAndMakesTheLagUnknown() {
         QueueName other = new QueueName(QUEUE.topic(), new GroupId("a"));
         env.createQueue(other);
-        value(env.functions.put(other, SETTINGS, 100));
+        value(env.functions.put(other, SETTINGS, 100, /* startsPaused= */ false));
         env.setFunction(1, 1);
         env.seconds(60);
         assertThat(env.measuredLag).contains(Duration.ZERO);

@@ -374,7 +374,7 @@ final class RedriveTest {
         env.append(new TopicPartition(other.topic(), 0), "refund");
         env.append(new TopicPartition(LETTERS, 0), "no letter");
         env.append(0, "order");
-        value(env.functions.put(other, new Settings("function", 1, 1, false), 100));
+        value(env.functions.put(other, new Settings("function", 1, 1, false), 100, /* startsPaused= */ false));
         giveUpAll();
 
         redrive();

@@ -35,7 +35,7 @@ final class GroupConfigTest {
 
     @Test
     void valuesAreReadWithoutTheirSpaces() {
-        GroupConfig config = value(GroupConfig.of(Map.of(
+        GroupConfig config = value(GroupConfigs.of(Map.of(
                 "share.record.lock.duration.ms", " +01000",
                 "share.delivery.count.limit", "2 ",
                 "share.partition.max.record.locks", "100",
@@ -61,7 +61,7 @@ final class GroupConfigTest {
         "by_duration:PT9223372036854775807S, 0"
     })
     void queueStartsWhereTheRuleSays(String rule, long start) {
-        assertThat(value(GroupConfig.of(Map.of("share.auto.offset.reset", rule)))
+        assertThat(value(GroupConfigs.of(Map.of("share.auto.offset.reset", rule)))
                         .queueStart(NOW))
                 .isEqualTo(start);
     }
@@ -75,7 +75,7 @@ final class GroupConfigTest {
         "retention.ms, 1, Known configs are: consumer.assignment.interval.ms"
     })
     void invalidConfigIsRefusedWithWhatIsExpected(String name, String given, String hint) {
-        KafkaErrorDetails refusal = refusal(GroupConfig.of(Map.of(name, given)));
+        KafkaErrorDetails refusal = refusal(GroupConfigs.of(Map.of(name, given)));
 
         assertThat(refusal.error()).isEqualTo(KafkaError.INVALID_CONFIG);
         assertThat(refusal.message()).contains(name, hint);
@@ -83,7 +83,7 @@ final class GroupConfigTest {
 
     @Test
     void sessionThatEndsBeforeTheNextHeartbeatIsRefused() {
-        assertThat(refusal(GroupConfig.of(
+        assertThat(refusal(GroupConfigs.of(
                                 Map.of("streams.session.timeout.ms", "9000", "streams.heartbeat.interval.ms", "9000")))
                         .message())
                 .isEqualTo("streams.session.timeout.ms (9000) must be above streams.heartbeat.interval.ms (9000).");
@@ -99,7 +99,7 @@ final class GroupConfigTest {
 
     @Test
     void configOfDeadLettersIsDescribedOnlyIfSet() {
-        assertThat(value(GroupConfig.of(Map.of("errors.deadletterqueue.topic.name", "")))
+        assertThat(value(GroupConfigs.of(Map.of("errors.deadletterqueue.topic.name", "")))
                         .described())
                 .contains(GroupConfigKey.DEAD_LETTER_TOPIC)
                 .doesNotContain(GroupConfigKey.DEAD_LETTER_COPY);

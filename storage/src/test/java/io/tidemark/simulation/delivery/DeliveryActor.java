@@ -41,7 +41,7 @@ record DeliveryActor(
         process.ask(log -> {
             log.useFilters(PrefixFilter::compile);
             try {
-                log.subscriptions().deliver(partition, function.calledBy(process), RequestDeadline.NONE);
+                log.subscriptions().deliver(partition, function.calledBy(process), RequestDeadline.NONE, _ -> {});
                 return true;
             } catch (StoreUnavailableException e) {
                 // Do not retry here. The simulation tests that Tidemark's periodic check of subscriptions restarts a

@@ -31,7 +31,7 @@ record SubscriptionUser(
 
     @Override
     public void run() {
-        repeat(log -> log.subscriptions().put(subscription, 100));
+        repeat(log -> log.subscriptions().put(subscription, 100, /* startsPaused= */ false));
         for (int i = 0; i < STEPS; i++) {
             for (int pause = random.nextInt(20); pause > 0; pause--) {
                 process.idle();
@@ -42,7 +42,7 @@ record SubscriptionUser(
                 case 2 -> repeat(log -> log.subscriptions().resume(TOPIC, NAME));
                 case 3 -> grow();
                 case 4 -> function.setBroken(random.nextBoolean());
-                default -> repeat(log -> log.subscriptions().put(subscription, 100));
+                default -> repeat(log -> log.subscriptions().put(subscription, 100, /* startsPaused= */ false));
             }
         }
     }
@@ -51,7 +51,7 @@ record SubscriptionUser(
         int partition = random.nextInt(2);
         long offset = random.nextLong(env.head(partition).lastStableOffset() + 1);
         function.moved(partition, offset);
-        repeat(log -> log.subscriptions().seekToOffset(TOPIC, NAME, partition, offset));
+        repeat(log -> log.subscriptions().seekToOffset(TOPIC, NAME, partition, offset, /* isForwardOnly= */ false));
     }
 
     private void grow() {

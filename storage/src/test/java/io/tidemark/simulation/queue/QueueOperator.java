@@ -35,7 +35,7 @@ record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyPro
             PartitionHead.Offsets held = env.head(partition).offsets();
             long offset = random.nextLong(held.low(), held.high() + 1);
             switch (random.nextInt(9)) {
-                case 0, 1 -> seek(0, log -> log.queues().admin().seek(QUEUE, QueueEntry.EARLIEST));
+                case 0, 1 -> seek(0, log -> log.queues().admin().seek(QUEUE, QueueEntry.EARLIEST, _ -> true));
                 case 2 -> seek(offset, log -> log.queues().admin().seek(QUEUE, partition, offset));
                 case 3, 4 -> createAgain();
                 case 5 -> env.deleteBefore(TopicEnvironment.partition(partition), random.nextLong(offset + 1));

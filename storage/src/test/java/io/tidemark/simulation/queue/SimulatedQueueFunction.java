@@ -64,7 +64,8 @@ final class SimulatedQueueFunction implements Runnable {
             if (simulation.env().process().queueFunctions().find(QUEUE).equals(ResultOrError.of(Optional.empty()))) {
                 Settings settings = new Settings(
                         "function " + ++puts, concurrency, 1 + random.nextInt(troubles.isPresent() ? 50 : 10), false);
-                inNewProcess(process -> process.log().queueFunctions().put(QUEUE, settings, 1));
+                inNewProcess(
+                        process -> process.log().queueFunctions().put(QUEUE, settings, 1, /* startsPaused= */ false));
             }
             if (second % 60 == 0) {
                 inNewProcess(process -> process.log().queueFunctions().wakeDueAndMeasureLag(this::start));

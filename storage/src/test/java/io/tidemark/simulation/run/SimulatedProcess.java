@@ -4,6 +4,7 @@ import io.tidemark.TestProcess;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.ProduceRequest;
@@ -143,8 +144,11 @@ public final class SimulatedProcess {
                     host.random,
                     environment.sleeper(),
                     environment.executor());
-            return steps.apply(
-                    new MaintenanceRunner(host.env.objects(running.faults()), host.env.items(running.faults()), later));
+            return steps.apply(new MaintenanceRunner(
+                    host.env.objects(running.faults()),
+                    host.env.items(running.faults()),
+                    later,
+                    MaintenanceSettings.USUAL));
         });
     }
 

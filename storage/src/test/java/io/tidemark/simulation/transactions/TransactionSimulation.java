@@ -9,8 +9,8 @@ import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.ops.audit.AuditReport;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
@@ -196,8 +196,8 @@ final class TransactionSimulation {
         env.clock().advance(Duration.ofDays(36));
         assertThat(process.maintain(sweep).failed()).isEmpty();
         assertNothingIsOpen();
-        AuditReport report =
-                new DataIntegrityAudit(env.objects(), env.items(), env.clock()).run(AuditScope.everything());
+        AuditReport report = new DataIntegrityAudit(env.objects(), env.items(), env.clock(), Runnable::run)
+                .run(TestAudits.EVERYTHING);
         assertThat(report.findings()).isEmpty();
         assertThat(report.orphanObjects()).isZero();
     }

@@ -12,8 +12,8 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
+import io.tidemark.ops.audit.TestAudits;
 import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.ops.migration.release.JavaApi;
 import io.tidemark.simulation.ManualClock;
@@ -308,8 +308,8 @@ class DamagedDirectoryTest {
                     .containsAllEntriesOf(damaged.files().subMap("objects/", "q"));
             if (failed > 0) {
                 try (EmbeddedStore store = EmbeddedStore.openReadOnly(data)) {
-                    assertThat(new DataIntegrityAudit(store.objects(), store.items(), clock)
-                                    .run(AuditScope.everything())
+                    assertThat(new DataIntegrityAudit(store.objects(), store.items(), clock, Runnable::run)
+                                    .run(TestAudits.EVERYTHING)
                                     .findings())
                             .as("the audit after damage of %s", name)
                             .isNotEmpty();

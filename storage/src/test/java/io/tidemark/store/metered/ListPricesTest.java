@@ -11,7 +11,7 @@ final class ListPricesTest {
     @Test
     void fixedCapacityLowersOnlyThePriceOfTheTable() {
         StoreUsage usage = new StoreUsage(
-                new StoreUsage.ItemReads(0, 0, 0, MILLION),
+                new StoreUsage.ItemReads(0, 0, 0, MILLION, 0),
                 new StoreUsage.ItemWrites(0, 0, 0, 0, MILLION),
                 new StoreUsage.ObjectReads(MILLION, 0, 0),
                 new StoreUsage.ObjectWrites(MILLION, 0, 0));

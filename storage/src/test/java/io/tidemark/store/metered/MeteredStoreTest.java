@@ -64,7 +64,7 @@ class MeteredStoreTest {
         assertThat(readUnits(8193)).isEqualTo(3);
         StoreUsage before = meter.reading();
         assertThat(items.get(new ItemKey("p", "none"))).isEmpty();
-        assertThat(meter.reading().minus(before).itemReads()).isEqualTo(new ItemReads(1, 0, 0, 1));
+        assertThat(meter.reading().minus(before).itemReads()).isEqualTo(new ItemReads(1, 0, 0, 1, 0));
     }
 
     @Test
@@ -75,7 +75,7 @@ class MeteredStoreTest {
         assertThat(items.getAll(Set.of(KEY, new ItemKey("p", "t"), new ItemKey("p", "none"))))
                 .hasSize(2);
 
-        assertThat(meter.reading().itemReads()).isEqualTo(new ItemReads(1, 0, 2, 2 + 1 + 1));
+        assertThat(meter.reading().itemReads()).isEqualTo(new ItemReads(1, 0, 2, 2 + 1 + 1, 0));
     }
 
     @Test
@@ -98,7 +98,7 @@ class MeteredStoreTest {
                 .hasSize(3);
         assertThat(items.query(ItemRangeQuery.ascending("q", "0", "9", 9)).entries())
                 .isEmpty();
-        assertThat(meter.reading().itemReads()).isEqualTo(new ItemReads(0, 2, 3, 3 + 1));
+        assertThat(meter.reading().itemReads()).isEqualTo(new ItemReads(0, 2, 3, 3 + 1, 0));
     }
 
     @Test
@@ -170,7 +170,7 @@ class MeteredStoreTest {
         });
         StoreUsage reading = meter.reading();
         assertThat(reading.itemWrites()).isEqualTo(new ItemWrites(1_600, 0, 0, 0, 1_600));
-        assertThat(reading.itemReads()).isEqualTo(new ItemReads(1_600, 0, 1_600, 1_600));
+        assertThat(reading.itemReads()).isEqualTo(new ItemReads(1_600, 0, 1_600, 1_600, 0));
     }
 
     private long readUnits(int bytes) {

@@ -13,7 +13,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Reads the value of an option as a duration, or else as a time. */
 public final class FuzzedTypedTimes implements FuzzedParser {
-    private final TypedTimes times = new TypedTimes(Clock.fixed(Samples.NOW, ZoneId.of("Europe/Berlin")));
+    private final TypedTimes times =
+            new TypedTimes(Clock.fixed(Samples.NOW, ZoneId.of("Europe/Berlin")), Optional.empty(), () -> {});
     private final DurationConverter durations = new DurationConverter(
             Optional.of(ChronoUnit.DAYS), Duration.ZERO, DurationConverter.LONGEST, "is no duration") {};
 

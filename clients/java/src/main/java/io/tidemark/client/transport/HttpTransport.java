@@ -62,7 +62,8 @@ public final class HttpTransport implements AutoCloseable {
     private static final int MAX_IDLE_SECONDS = 10;
 
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
-    private static final Pattern CLOCK_MESSAGE = Pattern.compile("\"[Mm]essage\"\\s*:\\s*\"Signature (expired|not yet current)");
+    private static final Pattern CLOCK_MESSAGE =
+            Pattern.compile("\"[Mm]essage\"\\s*:\\s*\"Signature (expired|not yet current)");
     private static final int CONNECT_SECONDS = 10;
     private static final int ANSWER_SECONDS = 60;
 
@@ -221,7 +222,10 @@ public final class HttpTransport implements AutoCloseable {
     /** Returns whether a refusal blames the time of the signature, or has a date that is too far from the local clock. */
     private static boolean blamesClock(HttpResponse response, Map<String, String> sent, byte[] body) {
         boolean isDenied = response.getCode() == 401 || response.getCode() == 403;
-        if (isDenied && CLOCK_MESSAGE.matcher(new String(body, StandardCharsets.UTF_8)).find()) {
+        if (isDenied
+                && CLOCK_MESSAGE
+                        .matcher(new String(body, StandardCharsets.UTF_8))
+                        .find()) {
             return true;
         }
         // A token and a password work with any clock.

@@ -29,16 +29,6 @@ public record BrokerSettings(
         groups = Map.copyOf(groups);
     }
 
-    /** Creates settings without a bootstrap address and without a rack. */
-    public BrokerSettings(
-            boolean createsTopics,
-            Duration maxTransactionTimeout,
-            Map<String, String> groups,
-            boolean isAlone,
-            Optional<InetSocketAddress> advertised) {
-        this(createsTopics, maxTransactionTimeout, groups, isAlone, advertised, Optional.empty(), Optional.empty());
-    }
-
     /**
      * Returns whether this server can coordinate consumer groups. A server that runs alone always can. A server that
      * shares its table and bucket needs an advertised address. Other servers give this address to the clients whose

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupConfigKey;
+import io.tidemark.queue.group.GroupConfigs;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +78,7 @@ final class KafkaGroupConfigTest {
     }
 
     private static Optional<String> ours(Map<String, String> given, GroupConfigKey key) {
-        return GroupConfig.of(given) instanceof ResultOrError.Success<GroupConfig> valid
+        return GroupConfigs.of(given) instanceof ResultOrError.Success<GroupConfig> valid
                 ? Optional.of(valid.value().value(key))
                 : Optional.empty();
     }
