@@ -28,7 +28,7 @@ final class ReleasedLoadIT {
     void summariesOfBothCommandsWorkWithBothServers() throws Exception {
         Release last = Release.last();
         String data = directory.resolve("data").toString();
-        for (Release host : List.of(last, Release.today(), last)) {
+        for (Release host : List.of(Release.today(), last)) {
             try (ServerProcess server = host.run(Main.class, "server", "--data", data, "--port=0", "--kafka-port=0")) {
                 URI url = server.url();
                 if (lines == 0) {

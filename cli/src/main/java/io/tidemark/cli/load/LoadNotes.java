@@ -119,8 +119,7 @@ final class LoadNotes {
         do {
             // Summaries store page tokens, which fit only this query.
             page = api.json(ApiCall.get(ApiCall.topicPath(TOPIC) + "/records" + ALL_NOTES
-                    + "&partition=0&follow=true&isolation_level=read_uncommitted&contains="
-                    + ApiCall.encode(target.id()) + "&page_token="
+                    + "&partition=0&follow=true&contains=" + ApiCall.encode(target.id()) + "&page_token="
                     + ApiCall.encode(pageToken)));
             for (JsonNode record : page.path("data")) {
                 JsonNode note = record.at("/value/data");
