@@ -77,7 +77,7 @@ final class ApplyCommandIT {
             ``                                        | The declaration is empty
             {                                         | The declaration is not valid JSON
             {}                                        | topics is missing
-            {'topics':{'a':{'subscriptions':{'s':{'start':'latest','function':'http://localhost/','tries':0}}}}} | tidemark: topics.a.subscriptions.s: tries
+            {'topics':{'a':{'subscriptions':{'s':{'start':'latest','function':'http://localhost/','tries':'x'}}}}} | tidemark: topics.a.subscriptions.s: tries
             {'topics':{'a':{},'a':{}}}                | Duplicate field 'a'
             {'topics':{'a':{},'b':{'configs':{'x':1}}}} | topics.b: Unknown topic config
             {'topics':{'a':{'queues':{'q':{'start':'latest','function':'f'}}}}} | topics.a.queues.q: function must
