@@ -61,6 +61,5 @@ for round in $(seq "$rounds"); do
   pair 'small HTTP appends with the key index, against none' 'a second' "$indexed" "$plain"
 done | table
 
-# An answer with status 200 can still refuse its record.
 curl -sSf "$topics/t/partitions/0" | grep -q "\"high_watermark\":$((warm_up + rounds * appends))," ||
   { echo 'The partition does not have each record once.' >&2; exit 1; }

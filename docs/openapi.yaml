@@ -775,23 +775,37 @@ paths:
     post:
       operationId: produceValue
       tags: [produce]
-      summary: Append the body as the value of one record
+      summary: Append the body as the value of one record, or each of its JSON lines
       description: |
         The route for senders that have their own format and look only at the status; see `docs/sources.md`. **Status 200
         means that the record is stored.** The body is stored byte for byte, after `Content-Encoding: gzip` is undone.
-        `Content-Type` and `Accept` are ignored. An empty body is an empty value, and no tombstone.
+        `Accept` is ignored. An empty body is an empty value, and no tombstone.
+
+        With `Content-Type: application/x-ndjson`, each line that is not blank becomes one record, without its line
+        ending; see `docs/logs.md`. Any other type is ignored, so a JSON array is one value. A request can have 100,000
+        lines, and 4,500,000 bytes after decompression. They go to one partition, in their order. One invalid line
+        refuses the whole request. Lines that exceed `max.message.bytes` together become several batches, unless the
+        request has an idempotency key or a producer id: then it gets status 413.
 
         Status 413: the record exceeds the topic's `max.message.bytes`, or 4,400,000 bytes. 422: the topic's rules refuse
-        it, or its idempotency key belongs to a record with other content. 429 and 503: send it again. 504: it is unknown
-        whether it was stored, and a retry without an idempotency key can store it twice.
+        it, or its idempotency key belongs to a record with other content. 429 and 503: send it again. 504: records are
+        or may be stored, and a retry without an idempotency key can store them twice.
       parameters:
         - name: key
           in: query
-          description: The key of the record, as text. It chooses the partition. An empty value means the empty key. A bare `+` is a space.
+          description: The key of each record, as text. It chooses the partition. An empty value means the empty key. A bare `+` is a space.
           schema: {type: string}
         - name: timestamp
           in: query
           description: epoch milliseconds, a date, or an RFC 3339 time; the default is now
+          schema: {type: string}
+        - name: time_field
+          in: query
+          description: |
+            The field of each JSON value that has the record's time, such as `date` or `log.time`. It can be an RFC 3339
+            time with a UTC offset, or epoch seconds, milliseconds, microseconds or nanoseconds, also with a fraction or
+            in a string. If the time is missing, unreadable, more than a day ahead or refused by the topic, the record
+            gets `timestamp`, and the response has a `warning`.
           schema: {type: string}
         - $ref: "#/components/parameters/idempotency_key"
         - $ref: "#/components/parameters/producer_id"
@@ -804,7 +818,7 @@ paths:
             schema: {type: string, format: binary}
       responses:
         "200":
-          description: the partition and the offset of the stored record
+          description: the partition and the offset of the stored record, or of the first line
           content:
             application/json:
               schema:
@@ -818,6 +832,56 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         "422": {$ref: "#/components/responses/Unprocessable"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/otlp/v1/logs:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    post:
+      operationId: produceOtlpLogs
+      tags: [produce]
+      summary: Append the log records of an OpenTelemetry exporter
+      description: |
+        Takes OTLP over HTTP, optionally with `Content-Encoding: gzip`. Each log record becomes one JSON record, whose
+        fields `docs/logs.md` lists. The records of a request go to one partition, in their order. The response has the
+        media type of the request.
+
+        A log record that is too large for the topic is left out, and counted in `partialSuccess`. So is one with more
+        than 200,000 keys and values, or with more than 50 levels of them. A request gets status 413 above 100,000 log
+        records, above 4,500,000 bytes of protobuf or 6,000,000 bytes of JSON after decompression, or if its records
+        have more than 64 MiB. With an idempotency key or a producer id, the records must fit into one batch and 4 MiB.
+
+        After a temporary failure, status 503 means that nothing was stored. Status 504 means that some records are or
+        may be stored.
+      parameters:
+        - $ref: "#/components/parameters/idempotency_key"
+        - $ref: "#/components/parameters/producer_id"
+        - $ref: "#/components/parameters/producer_epoch"
+        - $ref: "#/components/parameters/base_sequence"
+        - $ref: "#/components/parameters/transactional_id"
+      requestBody:
+        description: OTLP's `ExportLogsServiceRequest`
+        required: true
+        content:
+          application/x-protobuf:
+            schema: {type: string, format: binary}
+          application/json:
+            schema: {type: object}
+      responses:
+        "200":
+          description: OTLP's `ExportLogsServiceResponse`, which is empty if all log records are stored
+          content:
+            application/x-protobuf:
+              schema: {type: string, format: binary}
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OtlpResponse"
+        "400": {$ref: "#/components/responses/OtlpError"}
+        "401": {$ref: "#/components/responses/OtlpError"}
+        "403": {$ref: "#/components/responses/OtlpError"}
+        "404": {$ref: "#/components/responses/OtlpError"}
+        "413": {$ref: "#/components/responses/OtlpError"}
+        "415": {$ref: "#/components/responses/OtlpError"}
+        default: {$ref: "#/components/responses/OtlpError"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/records:delete:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -3504,6 +3568,14 @@ components:
             anyOf:
               - $ref: "#/components/schemas/Problem"
               - $ref: "#/components/schemas/RecordReport"
+    OtlpError:
+      description: an error, as a `google.rpc.Status` in the media type of the request
+      content:
+        application/x-protobuf:
+          schema: {type: string, format: binary}
+        application/json:
+          schema:
+            $ref: "#/components/schemas/OtlpStatus"
     EntriesRefused:
       description: an error of the whole request, or the reports of a request that has stored no record or must be repeated
       content:
@@ -5397,13 +5469,46 @@ components:
           $ref: "#/components/schemas/Repeated"
         content_differs:
           $ref: "#/components/schemas/ContentDiffers"
+        record_count:
+          description: only for JSON lines, the number of stored records; if it is 0, there is no partition or offset
+          type: integer
+        last_offset:
+          description: only for JSON lines, the offset of the last one; records of other requests can lie between its batches
+          type: integer
+          format: int64
       if:
         properties:
           error_code: {const: 200}
       then:
-        required: [cluster_id, topic_name, partition_id, offset, timestamp]
+        if:
+          properties:
+            record_count: {minimum: 1}
+        then:
+          required: [cluster_id, topic_name, partition_id, offset, timestamp]
       else:
         required: [message]
+      additionalProperties: false
+    OtlpResponse:
+      type: object
+      properties:
+        partialSuccess:
+          type: object
+          required: [rejectedLogRecords, errorMessage]
+          properties:
+            rejectedLogRecords:
+              description: a number in a string, as OTLP writes 64-bit integers
+              type: string
+            errorMessage: {type: string}
+          additionalProperties: false
+      additionalProperties: false
+    OtlpStatus:
+      type: object
+      required: [code, message]
+      properties:
+        code:
+          description: the status code of gRPC
+          type: integer
+        message: {type: string}
       additionalProperties: false
     EntryReports:
       type: object

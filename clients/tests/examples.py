@@ -12,6 +12,7 @@ import json
 import os
 import random
 import re
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -25,7 +26,8 @@ from pathlib import Path
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
 RECIPES = "docs/conditional-writes.md"
 PAGES += ["docs/writing.md", "docs/reference/clients.md", "docs/sources.md", RECIPES]
-PAGES += ["docs/subscriptions.md"]
+OUTBOX = "docs/outbox.md"
+PAGES += ["docs/subscriptions.md", OUTBOX]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 FULL = "--full" in sys.argv
 KILLS = 20 if FULL else 5
@@ -82,11 +84,26 @@ print(server.server_port, flush=True)
 server.serve_forever()
 """
 
+# Runs the recipe outbox_relay.py, and kills it just before or after its first write.
+KILL_RELAY = """
+import os, runpy, signal, sys, tidemark
+
+write_all = tidemark.Topic.write_all
+
+def write_and_die(*arguments, **options):
+    if sys.argv[1] == "after":
+        write_all(*arguments, **options)
+    os.kill(os.getpid(), signal.SIGKILL)
+
+tidemark.Topic.write_all = write_and_die
+runpy.run_path("examples/outbox_relay.py")
+"""
+
 
 def extract(root):
     for page in PAGES:
         for name, code in re.findall(r"^```\w+ (\S+)\n(.*?)^```", (root / page).read_text(), re.MULTILINE | re.DOTALL):
-            max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES or name.lower().startswith("account.") else MAX_LINES
+            max_lines = MAX_LINES_OF_A_RECIPE if page in (RECIPES, OUTBOX) or name.lower().startswith("account.") else MAX_LINES
             max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
             max_lines = MAX_LINES_OF_THE_GROUPS if name == "by_key.py" else max_lines
             max_lines = MAX_LINES_OF_THE_INBOX if name == "inbox.py" else max_lines
@@ -443,6 +460,47 @@ def run_cloudwatch_logs(root):
     print("libraries: the function for CloudWatch Logs stores each line once, with its own time")
 
 
+def run_outbox(root):
+    """Kills the relay before a write, after one, and at random times. More rows arrive before each restart."""
+    seed = int(os.environ.get("CASES_SEED") or random.randrange(1 << 32))
+    choices, count = random.Random(seed), 0
+    call("POST", "/topics", {"topic_name": "shop-events", "partitions_count": 3})
+    db = sqlite3.connect("shop.db", timeout=60)
+    db.executescript(re.search("^CREATE TABLE.*", (root / OUTBOX).read_text(), re.MULTILINE)[0])
+
+    def add_rows(more):
+        with db:
+            rows = [(f"k{n % 7}", str(n)) for n in range(count, count + more)]
+            db.executemany("INSERT INTO outbox (key, value) VALUES (?, ?)", rows)
+        return more
+
+    def run_until_at_most(left, pause_s):
+        with subprocess.Popen(command("python", "outbox_relay")) as relay:
+            try:
+                rows = "SELECT count(*) FROM outbox"
+                wait_until(lambda: relay.poll() is not None or db.execute(rows).fetchall()[0][0] <= left)
+                time.sleep(pause_s)
+                assert relay.poll() is None, "the relay has ended by itself"
+            finally:
+                relay.kill()
+
+    # These batches are not full, so a relay that chose its rows anew would overlap them.
+    for moment in "after", "before", "after":
+        count += add_rows(20)
+        assert subprocess.run([*PYTHON, "-c", KILL_RELAY, moment], check=False, timeout=600).returncode == -9
+    assert len(stored_in("shop-events")) == 20
+    for _ in range(KILLS):
+        count += (more := add_rows(choices.randrange(1, 2000)))
+        run_until_at_most(more - 1, choices.random() / 50)
+    run_until_at_most(0, 0)
+    db.close()
+
+    stored = sorted(stored_in("shop-events"), key=lambda each: (each["key"]["data"], each["offset"]))
+    expected = sorted(range(count), key=lambda n: n % 7)
+    assert [int(each["value"]["data"]) for each in stored] == expected, f"lost or doubled, with CASES_SEED={seed}"
+    print(f"libraries: the outbox relay has written each of {count} rows once, with {KILLS + 3} kills")
+
+
 def run_first_order():
     assert output(command("python", "first_order")) == "o-17 {'item': 'tea'}\n"
     call("DELETE", "/topics/orders")
@@ -545,6 +603,7 @@ if __name__ == "__main__":
         run_copy(Path(sys.argv[1]))
         run_pipeline(Path(sys.argv[1]))
         run_cloudwatch_logs(Path(sys.argv[1]))
+        run_outbox(Path(sys.argv[1]))
         run_enqueue_job()
         run_inbox()
         run_by_key()

@@ -42,11 +42,6 @@ def signed(method: str, url: str, body: bytes) -> dict[str, str]:
     return headers
 
 
-def is_refused(report: dict[str, object]) -> bool:
-    """The status is 200 or 207 if only some records were refused."""
-    return report.get("error_code", 200) != 200 or bool(report.get("failures"))
-
-
 def main(arguments: list[str]) -> None:
     if len(arguments) not in (2, 3):
         sys.exit(__doc__)
@@ -55,10 +50,10 @@ def main(arguments: list[str]) -> None:
     try:
         with request.urlopen(request.Request(url, body or None, headers, method=method)) as answer:
             text = answer.read().decode().rstrip()
-    except error.HTTPError as answer:
-        sys.exit(f"status {answer.code}: {answer.read().decode()}")
+    except error.HTTPError as refusal:
+        sys.exit(f"status {refusal.code}: {refusal.read().decode()}")
     print(text)
-    if method == "POST" and any(is_refused(json.loads(line)) for line in text.split("\n") if line):
+    if answer.status == 207 and json.loads(text).get("failures"):
         sys.exit("a record was refused")
 
 

@@ -166,6 +166,10 @@ class Write(Job):
     def test_other_services_write_values(self) -> None:
         self.assertIn("offset", request("POST", f"{self.gateway.url}/topics/written/values", ORDER))
 
+    def test_opentelemetry_exports_logs(self) -> None:
+        logs = {"resourceLogs": [{"scopeLogs": [{"logRecords": [{"body": {"stringValue": "tea"}}]}]}]}
+        self.assertEqual(request("POST", f"{self.gateway.url}/topics/written/otlp/v1/logs", logs), {})
+
 
 class Read(Job):
     @classmethod

@@ -16,6 +16,7 @@ locals {
     "POST/${local.topic}/records",
     "POST/${local.topic}/records:batch",
     "POST/${local.topic}/values",
+    "POST/${local.topic}/otlp/v1/logs",
     "POST/${local.topic}/partitions/*/records",
   ]
 

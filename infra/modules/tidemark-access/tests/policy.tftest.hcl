@@ -15,7 +15,7 @@ run "each_given_job_has_one_statement" {
   }
 
   assert {
-    condition     = [for s in jsondecode(output.policy_json).Statement : "${s.Sid} ${length(s.Resource)}"] == ["Write 6", "Read 14", "Work 9"]
+    condition     = [for s in jsondecode(output.policy_json).Statement : "${s.Sid} ${length(s.Resource)}"] == ["Write 7", "Read 14", "Work 9"]
     error_message = "The policy must have each route once for each topic or queue. Write and Read share the description of orders."
   }
 

@@ -26,7 +26,10 @@ public final class ApiFactory {
     private static HttpApi add(
             HttpApi api, HttpLambdaFunction function, HandlerDependencies service, boolean isServer) {
         return switch (function) {
-            case PRODUCE -> api.add(new ProduceRoutes(service, isServer).byId());
+            case PRODUCE ->
+                api.add(new ProduceRoutes(service, isServer).byId())
+                        .add(new ValueRoutes(service).byId())
+                        .add(new OtlpRoutes(service).byId());
             case FETCH ->
                 api.add(new FetchRoutes(service, isServer).byId())
                         .add(new TimeRangeRoutes(service, isServer).byId())

@@ -21,29 +21,24 @@ import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordProduceService.OnInvalid;
-import io.tidemark.produce.RetentionWarnings;
 import io.tidemark.produce.WriteCondition;
 import io.tidemark.record.StoredBatch;
-import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
-import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.function.LongFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** HTTP operations that append records, which are sent as JSON, as one bare value, or as a batch of Kafka. */
+/** HTTP operations that append records, which are sent as JSON or as a batch of Kafka. */
 final class ProduceRoutes {
     private static final int MULTI_STATUS = 207;
+    private static final int UNAVAILABLE = 503;
     private static final int OUTCOME_UNKNOWN = 504;
     private static final long NO_APPEND_TIME = -1;
-    private static final System.Logger LOG = System.getLogger(ProduceRoutes.class.getName());
 
     private final HandlerDependencies service;
     private final RecordAppender appender;
@@ -59,7 +54,6 @@ final class ProduceRoutes {
         return Map.of(
                 "produceRecords", this::records,
                 "produceRecordsBatch", this::recordsBatch,
-                "produceValue", this::value,
                 "produceBatch", this::batch);
     }
 
@@ -68,7 +62,7 @@ final class ProduceRoutes {
         try (ProduceEncoder encoder = new ProduceEncoder(service, request, isServer)) {
             ProduceRequestJson body =
                     ProduceRequestJson.readStream(request, service.clock().millis(), encoder);
-            ProduceResults results = appender.append(request, body.toRequest(topic), OnInvalid.APPEND_NOTHING);
+            ProduceResults results = append(request, body, OnInvalid.APPEND_NOTHING);
             appender.count(request.invocation(), results);
             int status = results.error().map(HttpError::status).orElse(200);
             return ApiReply.json(status, replyJson(topic, results).stream(body.records()));
@@ -76,14 +70,13 @@ final class ProduceRoutes {
     }
 
     private ApiReply recordsBatch(ApiRequest request) {
-        TopicName topic = request.topic();
         try (ProduceEncoder encoder = new ProduceEncoder(service, request, isServer)) {
             ProduceRequestJson body =
                     ProduceRequestJson.readBatch(request, service.clock().millis(), encoder);
             if (body.condition().isPresent()) {
                 return conditionalBatch(request, body, body.condition().get());
             }
-            return batchReply(request, body, appender.append(request, body.toRequest(topic), OnInvalid.APPEND_OTHERS));
+            return batchReply(request, body, append(request, body, OnInvalid.APPEND_OTHERS));
         }
     }
 
@@ -117,16 +110,13 @@ final class ProduceRoutes {
                 replyJson(request.topic(), results).batch(body));
     }
 
-    private ApiReply value(ApiRequest request) {
-        TopicName topic = request.topic();
-        ProduceRequestJson body =
-                ProduceRequestJson.ofValue(request, service.clock().millis());
-        ProduceResults results = appender.append(request, body.toRequest(topic), OnInvalid.APPEND_NOTHING);
-        results.error().ifPresent(error -> {
+    /** A request that stored nothing, for a temporary reason, gets one error in place of its reports. */
+    private ProduceResults append(ApiRequest request, ProduceRequestJson body, OnInvalid onInvalid) {
+        ProduceResults results = appender.append(request, body.toRequest(request.topic()), onInvalid);
+        results.error().filter(error -> error.status() == UNAVAILABLE).ifPresent(error -> {
             throw new HttpErrorException(error);
         });
-        appender.count(request.invocation(), results);
-        return ApiReply.json(200, replyJson(topic, results).stream(body.records()));
+        return results;
     }
 
     private ProduceReplyJson replyJson(TopicName topic, ProduceResults results) {
@@ -134,21 +124,7 @@ final class ProduceRoutes {
                 service.clusterId(),
                 topic,
                 results,
-                results.storedCount() > 0 ? retentionWarning(topic) : timestampMs -> Optional.empty());
-    }
-
-    /** Call this after an append, which has left the topic in the cache. */
-    private LongFunction<Optional<String>> retentionWarning(TopicName name) {
-        long nowMs = service.clock().millis();
-        try {
-            if (service.log().topics().find(name, List.of()) instanceof ResultOrError.Success<Topic> topic) {
-                return timestampMs -> RetentionWarnings.forTimestamp(topic.value(), timestampMs, nowMs);
-            }
-        } catch (StoreUnavailableException e) {
-            // The records are stored. An error would make the client send them again.
-            LOG.log(Level.DEBUG, "Cannot read the retention of " + name, e);
-        }
-        return timestampMs -> Optional.empty();
+                results.storedCount() > 0 ? appender.retentionWarning(topic) : timestampMs -> Optional.empty());
     }
 
     private ApiReply batch(ApiRequest request) {
@@ -176,6 +152,6 @@ final class ProduceRoutes {
                                         "log_append_time",
                                         produced.logAppendTimeMs().orElse(NO_APPEND_TIME))
                                 .put("log_start_offset", produced.logStartOffset()))
-                .withWarning(retentionWarning(partition.topic()).apply(newestMs));
+                .withWarning(appender.retentionWarning(partition.topic()).apply(newestMs));
     }
 }

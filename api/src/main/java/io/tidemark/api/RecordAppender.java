@@ -1,6 +1,7 @@
 package io.tidemark.api;
 
 import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
@@ -10,15 +11,22 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RecordProduceService.OnInvalid;
+import io.tidemark.produce.RetentionWarnings;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicName;
+import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Appends the records of an HTTP request on behalf of its caller. All routes that take single records use it. */
 final class RecordAppender {
-    private static final int UNAVAILABLE = 503;
+    private static final System.Logger LOG = System.getLogger(RecordAppender.class.getName());
 
     private final HandlerDependencies service;
 
@@ -26,7 +34,12 @@ final class RecordAppender {
         this.service = service;
     }
 
-    /** @throws HttpErrorException 503 if nothing was stored, for a temporary reason */
+    /** @throws HttpErrorException 404 if the topic does not exist */
+    TopicConfig config(TopicName topic) {
+        return HttpErrorConverter.valueOf(service.log().topics().find(topic, List.of()))
+                .config();
+    }
+
     ProduceResults append(ApiRequest request, ProduceRecordsRequest records, OnInvalid onInvalid) {
         requireWrite(request, records.transactionalId());
         List<ResultOrError<RecordAppendResult>> answers = switch (forCaller(request, records)) {
@@ -37,11 +50,7 @@ final class RecordAppender {
         };
         boolean isIdempotent =
                 records.idempotencyKey().isPresent() || records.producer().isPresent();
-        ProduceResults results = new ProduceResults(answers, isIdempotent);
-        results.error().filter(error -> error.status() == UNAVAILABLE).ifPresent(error -> {
-            throw new HttpErrorException(error);
-        });
-        return results;
+        return new ProduceResults(answers, isIdempotent);
     }
 
     /** Adds the deadline of the HTTP request, and keeps the idempotency keys of different users apart. */
@@ -51,11 +60,30 @@ final class RecordAppender {
         return caller.hasLogin() ? service.log().userKeys().forUser(caller.name(), limited) : ResultOrError.of(limited);
     }
 
-    /** Adds the results to the metrics. An error that a route throws is counted without this. */
+    /** Adds the results to the metrics, for a route that reports the error of each record. */
     void count(FunctionInvocation invocation, ProduceResults results) {
         invocation.addErrors(results.all());
+        countStored(invocation, results);
+    }
+
+    /** Adds the results to the metrics, for a route that throws its error. That is counted where it is caught. */
+    void countStored(FunctionInvocation invocation, ProduceResults results) {
         invocation.add(InvocationMetric.RECORDS, results.storedCount());
         invocation.add(InvocationMetric.SEAL_LAG, service.log().tails().takeLongestTail());
+    }
+
+    /** Call this after an append, which has left the topic in the cache. */
+    LongFunction<Optional<String>> retentionWarning(TopicName name) {
+        long nowMs = service.clock().millis();
+        try {
+            if (service.log().topics().find(name, List.of()) instanceof ResultOrError.Success<Topic> topic) {
+                return timestampMs -> RetentionWarnings.forTimestamp(topic.value(), timestampMs, nowMs);
+            }
+        } catch (StoreUnavailableException e) {
+            // The records are stored. An error would make the client send them again.
+            LOG.log(Level.DEBUG, "Cannot read the retention of " + name, e);
+        }
+        return timestampMs -> Optional.empty();
     }
 
     static void requireWrite(ApiRequest request, Optional<String> transactionalId) {

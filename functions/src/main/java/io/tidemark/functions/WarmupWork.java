@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.functions.background.DeliveryTriggerHandler;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
@@ -24,6 +26,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -82,8 +85,22 @@ record WarmupWork(Runnable usual, Runnable rare) {
                     {"entries":[{"id":"1","partition_id":0,"key":{"type":"STRING","data":"new%d"}}],
                      "condition":{"scope":"key","end_offsets":[{"partition_id":0,"offset":0}]}}""".formatted(log.nextNumber()))));
                     log.appendEachFormat(log::fresh, topic);
+                    sendLogs(handler, topic);
                     transact(log, topic);
                 });
+    }
+
+    private static void sendLogs(Consumer<ObjectNode> handler, String topic) {
+        String lines = "{\"t\":1777633200.5}\n{\"t\":\"2026-05-01T11:00:00Z\"}\n{}";
+        handler.accept(
+                withHeader(post(topic + "/values?time_field=t", lines), "content-type", MediaType.JSON_LINES.value()));
+        handler.accept(post(topic + "/otlp/v1/logs", """
+                {"resourceLogs":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"s"}}]},
+                 "scopeLogs":[{"scope":{"name":"n"},"logRecords":[{"timeUnixNano":"1777633200000000000",
+                 "severityNumber":9,"traceId":"0a","attributes":[{"key":"k","value":{"doubleValue":0.5}}]}]}]}]}"""));
+        // One log record with the body "tea".
+        Bytes protobuf = Bytes.wrap(HexFormat.of().parseHex("0a0b120912072a050a03746561"));
+        handler.accept(withHeader(post(topic + "/otlp/v1/logs", protobuf), "content-type", MediaType.PROTOBUF.value()));
     }
 
     private static WarmupWork lookup(WarmupLog log) {

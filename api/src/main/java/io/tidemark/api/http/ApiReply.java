@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The response to an HTTP request.
@@ -94,6 +95,10 @@ public record ApiReply(int status, Map<String, String> headers, Bytes body, Opti
         return next.map(later -> changed.followedBy(
                         later.due(), () -> later.reply().get().mapAll(change)))
                 .orElse(changed);
+    }
+
+    boolean isBinary() {
+        return Stream.of(MediaType.values()).anyMatch(type -> type.isBinary() && is(type));
     }
 
     public boolean is(MediaType type) {

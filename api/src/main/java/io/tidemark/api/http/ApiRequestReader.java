@@ -15,9 +15,6 @@ import java.util.stream.Collectors;
 
 /** Checks the query, the media types and the body of a request against its route. */
 final class ApiRequestReader {
-    /** JSON values on lines of their own. A JSON body may have this form anyway. */
-    private static final String JSON_LINES = "application/x-ndjson";
-
     private ApiRequestReader() {}
 
     /**
@@ -44,17 +41,21 @@ final class ApiRequestReader {
                 QueryParameters.parse(head.query(), route.queryParameters()),
                 headers,
                 body,
-                answerType(route, headers.getOrDefault("accept", "*/*"), head.allowsStream()),
+                answerType(route, head),
                 invocation);
     }
 
-    private static MediaType answerType(Route route, String accept, boolean allowsStream) {
+    private static MediaType answerType(Route route, RequestHead head) {
+        if (route.is(Route.Trait.OTLP)) {
+            return OtlpReplies.typeOf(head);
+        }
         // The sender of any body looks only at the status, and often cannot choose its headers.
         if (route.consumes().contains(MediaType.ANY)) {
             return MediaType.JSON;
         }
+        String accept = head.headers().getOrDefault("accept", "*/*");
         // Clients that are generated from the API description list events after JSON, and expect JSON.
-        if (allowsStream
+        if (head.allowsStream()
                 && route.produces().contains(MediaType.EVENTS)
                 && accept.strip().startsWith(MediaType.EVENTS.value())) {
             return MediaType.EVENTS;
@@ -87,15 +88,17 @@ final class ApiRequestReader {
         if (route.consumes().contains(MediaType.ANY)) {
             return HttpLimits.MAX_BINARY_BYTES;
         }
-        String named = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
-        String essence = named.equals(JSON_LINES) || route.is(Route.Trait.TOLERANT) ? MediaType.JSON.value() : named;
-        if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
-            throw new HttpErrorException(new HttpError(
-                    41500,
-                    "The content type is \"" + ErrorTextShortener.text(type) + "\": send " + names(route.consumes())
-                            + "."));
-        }
-        return essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
+        // A JSON body may have its values on lines of their own anyway.
+        String meant =
+                MediaType.JSON_LINES.isNamedBy(type) || route.is(Route.Trait.TOLERANT) ? MediaType.JSON.value() : type;
+        MediaType consumed = route.consumes().stream()
+                .filter(each -> each.isNamedBy(meant))
+                .findFirst()
+                .orElseThrow(() -> new HttpErrorException(new HttpError(
+                        41500,
+                        "The content type is \"" + ErrorTextShortener.text(type) + "\": send " + names(route.consumes())
+                                + ".")));
+        return consumed.isBinary() ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
     }
 
     private static Bytes unzip(Bytes zipped, int maxBytes) {

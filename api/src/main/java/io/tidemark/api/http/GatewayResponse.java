@@ -1,7 +1,6 @@
 package io.tidemark.api.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.tidemark.api.route.MediaType;
 import io.tidemark.common.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +49,7 @@ public final class GatewayResponse {
 
     /** Works like {@link #encode}, without a copy of the whole response. */
     public static void write(ApiReply reply, OutputStream response) {
-        boolean isBinary = reply.is(MediaType.OCTETS);
+        boolean isBinary = reply.isBinary();
         byte[] frame = withEmptyBody(reply, isBinary);
         int afterBody = ("\",\"isBase64Encoded\":" + isBinary + "}").length();
         Bytes body = reply.body();
@@ -103,7 +102,7 @@ public final class GatewayResponse {
     /** Returns whether the body of a reply is within the limit, after base64 or escaping. */
     static boolean fits(ApiReply reply) {
         Bytes body = reply.body();
-        if (reply.is(MediaType.OCTETS)) {
+        if (reply.isBinary()) {
             return body.size() <= HttpLimits.MAX_BINARY_BYTES;
         }
         return body.size() <= HttpLimits.MAX_CARRIED_BYTES / LONGEST_IN_STRING

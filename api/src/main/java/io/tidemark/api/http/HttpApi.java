@@ -143,7 +143,7 @@ public final class HttpApi {
             HttpError problem = problem(head, e);
             invocation.addError(
                     problem.refusal().map(refusal -> refusal.error().name()).orElse("HTTP_" + problem.status()));
-            return IcebergErrors.toReply(head.path(), problem);
+            return head.replyTo(problem);
         }
     }
 

@@ -56,6 +56,16 @@ public final class HttpErrorException extends RuntimeException {
                 Map.of("error_name", ErrorName.TOO_MANY_RECORDS.name()));
     }
 
+    /** Returns an exception with status 413 for a batch of logs that is too large. */
+    public static HttpErrorException tooManyLogs(String excess) {
+        return new HttpErrorException(new HttpError(
+                41300,
+                "The request has " + excess + ": send smaller batches.",
+                Optional.empty(),
+                Map.of(),
+                Map.of("error_name", ErrorName.TOO_MANY_RECORDS.name())));
+    }
+
     public static HttpErrorException unknownField(String where, String field, List<String> known) {
         return badRequest(
                 where + " has the unknown field \"" + field + "\": allowed are " + String.join(", ", known) + ".",

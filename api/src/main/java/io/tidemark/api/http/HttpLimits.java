@@ -19,6 +19,12 @@ public final class HttpLimits {
      */
     public static final int MAX_RECORDS = 5_000;
 
+    /** Maximum number of JSON lines, or of OTLP's log records, in one request. Each needs memory, however small it is. */
+    public static final int MAX_LOG_RECORDS = 100_000;
+
+    /** Maximum size of the records that one OTLP request becomes. Each has a copy of its resource. */
+    public static final int MAX_OTLP_STORED_BYTES = 64 << 20;
+
     public static final int MAX_BATCH_ENTRIES = 1_000;
 
     /** Maximum number of partitions in one request that looks up offsets or deletes records. */

@@ -26,6 +26,14 @@ public record RequestHead(
         headers = Collections.unmodifiableMap(byName);
     }
 
+    /** Returns the reply for an error, in the form that the clients of this route read. */
+    public ApiReply replyTo(HttpError error) {
+        if (route().filter(route -> route.is(Route.Trait.OTLP)).isPresent()) {
+            return OtlpReplies.error(OtlpReplies.typeOf(this), error);
+        }
+        return IcebergErrors.toReply(path, error);
+    }
+
     public Optional<Route> route() {
         return match instanceof RouteMatch.Found found ? Optional.of(found.route()) : Optional.empty();
     }

@@ -27,6 +27,7 @@ final class RouteChangeLog {
             "produceRecords",
             "produceRecordsBatch",
             "produceValue",
+            "produceOtlpLogs",
             "produceBatch",
             "initProducer",
             "endTransaction",

@@ -221,7 +221,7 @@ public final class StrictJsonMapper {
      * Returns why a body is not valid JSON, with line and column. This is the parser's error message without the names
      * of Java classes and settings, which do not help a client.
      */
-    private static String reason(JsonProcessingException e) {
+    public static String reason(JsonProcessingException e) {
         String message = e.getOriginalMessage();
         int end = message.length();
         for (String aside : List.of(", from `", " (start marker", "\n", " (for ", ": enable `", ": maybe a (non-")) {

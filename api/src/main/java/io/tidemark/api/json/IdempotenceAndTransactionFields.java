@@ -3,10 +3,13 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.KafkaErrorDetails;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,6 +33,15 @@ public record IdempotenceAndTransactionFields(
     /** Returns whether the client can repeat the request without writing a record twice. */
     public boolean isIdempotent() {
         return producer.isPresent() || idempotencyKey.isPresent();
+    }
+
+    public ProduceRecordsRequest toRequest(TopicName topic, List<ProduceRecordsRequest.RecordWithPartition> records) {
+        return new ProduceRecordsRequest(topic, records, producer, transactionalId).withIdempotencyKey(idempotencyKey);
+    }
+
+    /** Reads the fields of a request whose body has no place for them. */
+    public static IdempotenceAndTransactionFields ofHeaders(ApiRequest request) {
+        return read(request, JsonFieldReader.of(StrictJsonMapper.BODY, StrictJsonMapper.object(), List.of()));
     }
 
     static IdempotenceAndTransactionFields read(ApiRequest request, JsonFieldReader body) {

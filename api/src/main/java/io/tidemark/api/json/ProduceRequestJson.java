@@ -5,10 +5,8 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.common.Bytes;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.WriteCondition;
-import io.tidemark.record.NewRecord;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The body of a produce request. It is a {@linkplain #ofValue single value}, or JSON in one of two forms:
+ * The body of a produce request. It is JSON in one of two forms:
  *
  * <ul>
  *   <li>A "stream": one JSON object for each record, one after the other, such as {@code {...}{...}}, or an array of them.
@@ -107,29 +105,9 @@ public record ProduceRequestJson(
                 body.value("condition").map(node -> WriteConditionJson.read(node, records)));
     }
 
-    /** Takes the whole body as the value of one record. Its key and its timestamp are in the query. */
-    public static ProduceRequestJson ofValue(ApiRequest request, long nowMs) {
-        NewRecord record = new NewRecord(
-                TimestampParser.optional(request.query(), "timestamp").orElse(nowMs),
-                request.query().formText("key").map(Bytes::utf8),
-                Optional.of(request.body()),
-                List.of());
-        var entry = new ProduceRecordsRequest.RecordWithPartition(Optional.empty(), record);
-        JsonFieldReader noFields = JsonFieldReader.of(StrictJsonMapper.BODY, StrictJsonMapper.object(), List.of());
-        return new ProduceRequestJson(
-                List.of(new NewRecordJson(entry, Optional.empty(), Optional.empty(), List.of())),
-                List.of(),
-                IdempotenceAndTransactionFields.read(request, noFields),
-                Optional.empty());
-    }
-
     public ProduceRecordsRequest toRequest(TopicName topic) {
-        return new ProduceRecordsRequest(
-                        topic,
-                        records.stream().map(NewRecordJson::entry).toList(),
-                        producer.producer(),
-                        producer.transactionalId())
-                .withIdempotencyKey(producer.idempotencyKey());
+        return producer.toRequest(
+                topic, records.stream().map(NewRecordJson::entry).toList());
     }
 
     private static List<String> join(List<String> first, List<String> second) {

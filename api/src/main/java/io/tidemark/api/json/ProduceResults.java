@@ -114,11 +114,18 @@ public final class ProduceResults {
         long stored = storedCount();
         // Any other status would invite the sender to store these records a second time.
         if (cause.isPresent() && stored > 0 && !isIdempotent) {
-            return Optional.of(outcomeUnknown("The request has failed after it stored " + stored + " of its "
-                    + results.size() + " records, so a retry stores those twice. "
+            return Optional.of(outcomeUnknown("The request has failed after it stored " + stored
+                    + " of its records, so a retry stores those twice. "
                     + cause.get().message()));
         }
         return cause;
+    }
+
+    /** Returns whether the error of a record is about that record, and not about its request or its topic. */
+    public static boolean blamesItsRecord(HttpError error) {
+        boolean isTooMany =
+                error.refusal().flatMap(KafkaErrorDetails::name).equals(Optional.of(ErrorName.TOO_MANY_RECORDS));
+        return (error.status() == 413 && !isTooMany) || error.status() == 422;
     }
 
     private static HttpError outcomeUnknown(String message) {

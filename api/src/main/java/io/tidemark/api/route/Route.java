@@ -13,7 +13,7 @@ import java.util.Set;
  * @param permission what the caller needs on a server with logins
  * @param queryParameters the query parameters; any other one is an error, unless a trait says otherwise
  * @param consumes the allowed types of the request body; empty if there is no body
- * @param produces the possible types of the answer, beginning with the default; errors are always JSON
+ * @param produces the possible types of the answer, beginning with the default; errors are JSON, except in OTLP
  * @param traits how the requests differ from usual ones
  */
 public record Route(
@@ -36,7 +36,9 @@ public record Route(
         /** The reply needs no store and never waits. */
         INSTANT,
         /** The reply often has some megabytes. */
-        LARGE
+        LARGE,
+        /** The reply has the media type of the request, and an error has the form that OTLP defines. */
+        OTLP
     }
 
     public Route {
@@ -83,9 +85,9 @@ public record Route(
         return new Route(method, path, function, operationId, permission, List.of(names), consumes, produces, traits);
     }
 
-    Route body(MediaType type) {
+    Route body(MediaType... types) {
         return new Route(
-                method, path, function, operationId, permission, queryParameters, List.of(type), produces, traits);
+                method, path, function, operationId, permission, queryParameters, List.of(types), produces, traits);
     }
 
     Route answers(MediaType... types) {

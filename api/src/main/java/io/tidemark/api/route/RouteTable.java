@@ -10,6 +10,7 @@ import static io.tidemark.api.route.MediaType.ANY;
 import static io.tidemark.api.route.MediaType.EVENTS;
 import static io.tidemark.api.route.MediaType.JSON;
 import static io.tidemark.api.route.MediaType.OCTETS;
+import static io.tidemark.api.route.MediaType.PROTOBUF;
 import static io.tidemark.api.route.RequiredPermission.ALTER_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.ALTER_CLUSTER_CONFIGS;
 import static io.tidemark.api.route.RequiredPermission.ALTER_GROUP_CONFIGS;
@@ -38,6 +39,7 @@ import static io.tidemark.api.route.RequiredPermission.WRITE_TOPIC;
 import static io.tidemark.api.route.Route.Trait.INSTANT;
 import static io.tidemark.api.route.Route.Trait.LARGE;
 import static io.tidemark.api.route.Route.Trait.LENIENT;
+import static io.tidemark.api.route.Route.Trait.OTLP;
 import static io.tidemark.api.route.Route.Trait.TOLERANT;
 import static io.tidemark.api.route.Route.onBothHosts;
 import static io.tidemark.api.route.Route.serverOnly;
@@ -105,8 +107,13 @@ public final class RouteTable {
             onBothHosts("POST", TOPIC + "/records:batch", PRODUCE, "produceRecordsBatch", WRITE_TOPIC)
                     .body(JSON),
             onBothHosts("POST", TOPIC + "/values", PRODUCE, "produceValue", WRITE_TOPIC)
-                    .query("key", "timestamp")
+                    .query("key", "timestamp", "time_field")
                     .body(ANY),
+            // An exporter appends /v1/logs to its endpoint, and may drop a query.
+            onBothHosts("POST", TOPIC + "/otlp/v1/logs", PRODUCE, "produceOtlpLogs", WRITE_TOPIC)
+                    .body(PROTOBUF, JSON)
+                    .answers(PROTOBUF, JSON)
+                    .with(OTLP),
             onBothHosts("POST", PARTITION + "/records", PRODUCE, "produceBatch", WRITE_TOPIC)
                     .query("transactional_id")
                     .body(OCTETS),

@@ -101,5 +101,11 @@ public abstract class ApiSuite {
     class Values extends ValueRouteTest {}
 
     @Nested
+    class JsonLines extends JsonLinesTest {}
+
+    @Nested
+    class OtlpLogs extends OtlpLogsTest {}
+
+    @Nested
     class Awkward extends AwkwardRecordsTest {}
 }

@@ -146,8 +146,9 @@ public final class InMemoryApiClient implements AutoCloseable {
                         route.get().operationId(), answer.status(), type, isJson ? answer.values() : List.of()))
                 .as("%s %s: %s", method, target, answer)
                 .isEmpty();
-        boolean hasJsonBody =
-                route.get().consumes().contains(MediaType.JSON) && !headers.containsKey("content-encoding");
+        boolean hasJsonBody = route.get().consumes().contains(MediaType.JSON)
+                && !headers.containsKey("content-encoding")
+                && !type.equals(MediaType.PROTOBUF.value());
         if (answer.status() < 300 && hasJsonBody) {
             for (JsonNode value : StrictJsonMapper.readSeveral(body, Integer.MAX_VALUE)) {
                 assertThat(DESCRIPTION.requestErrors(route.get().operationId(), value))

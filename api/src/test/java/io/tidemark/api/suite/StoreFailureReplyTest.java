@@ -4,6 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.PartitionHead;
@@ -14,10 +15,12 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Test;
 abstract class StoreFailureReplyTest {
     private static final String RECORDS = TOPICS + "/orders/records";
     private static final String VALUES = TOPICS + "/orders/values";
+    private static final String OTLP = TOPICS + "/orders/otlp/v1/logs";
     private static final String BOTH = "{\"partition_id\":0}{\"partition_id\":1}";
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
@@ -145,6 +149,49 @@ abstract class StoreFailureReplyTest {
         assertThat(again.status()).isEqualTo(200);
         assertThat(again.json().path("offset").intValue()).isZero();
         assertThat(again.json().path("repeated").booleanValue()).isTrue();
+    }
+
+    @Test
+    void logsThatCannotBeStoredReturn503() {
+        faults.fail(StoreCall::isWrite);
+
+        assertThat(List.of(sendLines("1\n2"), api.post(OTLP, OtlpLogsTest.request("{}"))))
+                .allMatch(failed -> failed.status() == 503 && failed.headers().containsKey("retry-after"));
+    }
+
+    @Test
+    void linesWhoseSecondBatchCannotBeStoredReturn504() {
+        api.post(TOPICS + "/orders/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"100\"}]}");
+        failAppendsAfter(1);
+
+        HttpAnswer partial = sendLines(("x".repeat(20) + "\n").repeat(3));
+
+        assertThat(partial.status()).isEqualTo(504);
+        assertThat(partial.json().path("message").asText()).contains("stored 1 of its records");
+    }
+
+    @Test
+    @Exhaustive
+    void otlpRequestThatFailsAfterItsFirstMegabytesReturns504() {
+        api.post(
+                TOPICS + "/orders/configs:alter",
+                "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"9000000\"}]}");
+        failAppendsAfter(1);
+        String[] logs = Collections.nCopies(50, "{}").toArray(String[]::new);
+
+        HttpAnswer partial = api.post(OTLP, OtlpLogsTest.withLargeResource(OtlpLogsTest.request(logs)));
+
+        assertThat(partial.status()).isEqualTo(504);
+        assertThat(partial.json().path("message").asText()).contains("stored 42 of its records");
+    }
+
+    private HttpAnswer sendLines(String body) {
+        return api.send("POST", VALUES, Map.of("content-type", "application/x-ndjson"), body);
+    }
+
+    private void failAppendsAfter(int count) {
+        AtomicInteger appends = new AtomicInteger();
+        faults.fail(call -> call.isHeadUpdate() && appends.incrementAndGet() > count);
     }
 
     /**

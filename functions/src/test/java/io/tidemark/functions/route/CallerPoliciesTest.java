@@ -64,6 +64,7 @@ class CallerPoliciesTest {
             "produceRecords",
             "produceRecordsBatch",
             "produceValue",
+            "produceOtlpLogs",
             "produceBatch");
     private static final Set<String> READ = on(
             "orders",

@@ -23,6 +23,7 @@ import io.tidemark.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,6 +106,11 @@ class FirstRequestIT {
         requireFewClasses("fetch", events.stream());
     }
 
+    private static JsonNode withType(JsonNode event, String type) {
+        event.withObjectProperty("headers").put("content-type", type);
+        return event;
+    }
+
     private static String firstToken(String plan) {
         return StrictJsonMapper.read(plan).requiredAt("/splits/0/page_token").asText();
     }
@@ -121,7 +127,19 @@ class FirstRequestIT {
                         .map(record -> post(empty + "/records", record));
             case "produceRecordsBatch" -> posts("/records:batch", "{\"entries\":[{\"id\":\"a\"}]}", """
                     {"entries":[{"id":"a","key":{"type":"STRING","data":"new"}}],"condition":{"scope":"key","end_offset":0}}""");
-            case "produceValue" -> Stream.of(post(empty + "/values", "{}"));
+            case "produceValue" ->
+                Stream.of(
+                        post(empty + "/values", "{}"),
+                        withType(
+                                post(empty + "/values?time_field=t", "{\"t\":1777633200.5}\n{}"),
+                                "application/x-ndjson"));
+            case "produceOtlpLogs" ->
+                Stream.of(
+                        post(empty + "/otlp/v1/logs", "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[{}]}]}]}"),
+                        // One log record with the body "tea".
+                        withType(
+                                post(empty + "/otlp/v1/logs", HexFormat.of().parseHex("0a0b120912072a050a03746561")),
+                                "application/x-protobuf"));
             case "produceBatch" ->
                 BatchWriter.inEachCodec(List.of(
                                 new NewRecord(START_MS, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())))

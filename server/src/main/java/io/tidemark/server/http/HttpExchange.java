@@ -4,7 +4,6 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.http.IcebergErrors;
 import io.tidemark.api.http.RequestHead;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.invocation.Caller;
@@ -315,7 +314,7 @@ final class HttpExchange {
     }
 
     private ApiReply replyTo(HttpError error) {
-        return IcebergErrors.toReply(head.path(), error);
+        return head.replyTo(error);
     }
 
     private HttpError failed(Throwable failure) {

@@ -28,10 +28,11 @@ final class RequestBodiesIT {
 
     @Test
     void refusalOfAnUnknownFieldNamesExactlyTheDescribedFields(@TempDir Path directory) throws Exception {
-        // As in Confluent's registry, the routes for schemas ignore unknown fields. Invoke takes any event.
+        // As in Confluent's registry, the routes for schemas ignore unknown fields. So does OTLP. Invoke takes any
+        // event.
         List<Route> routes = RouteTable.ALL.stream()
                 .filter(route -> route.consumes().contains(MediaType.JSON))
-                .filter(route -> route.path().text().startsWith("/v3/"))
+                .filter(route -> route.path().text().startsWith("/v3/") && !route.is(Route.Trait.OTLP))
                 .toList();
         assertThat(routes).extracting(Route::operationId).contains("readRecords", "alterQuotas");
         SoftAssertions all = new SoftAssertions();

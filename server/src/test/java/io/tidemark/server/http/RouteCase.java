@@ -69,6 +69,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
                     topic(WRITE),
                     topic(READ)),
             of("POST " + T + "/values?key=k&timestamp=2026-01-01", "{'item':'tea'}", topic(WRITE)),
+            of("POST " + T + "/otlp/v1/logs", "{'resourceLogs':[{'scopeLogs':[{'logRecords':[{}]}]}]}", topic(WRITE)),
             of("POST " + T + "/values?key=k", "{'item':'tea'}", topic(WRITE), id(WRITE))
                     .with("Tidemark-Transactional-Id", "$id")
                     .with("Tidemark-Producer-Id", "$producer")

@@ -68,7 +68,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class RoutePermissionsIT {
     /** The requests that neither are a GET nor belong in the change log. Each other one must write a line. */
     private static final Pattern NOT_LOGGED = Pattern.compile(
-            "(GET|HEAD) .*|POST (.*/records(:batch|:read|\\?.*)?|.*/values\\?.*|.*offsets:list|.*/deliveries:.*|producers|transactions/.*|/compatibility/.*|/subjects/.topic-value(/versions)?|.*/wake/.*)");
+            "(GET|HEAD) .*|POST (.*/records(:batch|:read|\\?.*)?|.*/values\\?.*|.*/otlp/v1/logs|.*offsets:list|.*/deliveries:.*|producers|transactions/.*|/compatibility/.*|/subjects/.topic-value(/versions)?|.*/wake/.*)");
 
     private static final String USER = "alice";
     private static final String ACTIVE_GROUP = "hidden-active";

@@ -40,6 +40,10 @@ public final class FuzzedHttpApi implements FuzzedParser {
                         + "'headers':[{'name':'h','value':'AA=='}],'key':{'type':'BINARY','data':'AAH/'}," + VALUE
                         + "}",
                 "POST " + TOPIC + "/values?key=a+b&timestamp=2026-03-01T12:00Z\nIdempotency-Key:v\n\ntea",
+                "POST " + TOPIC
+                        + "/values?time_field=a.t\nContent-Type:application/x-ndjson\n\n{'a':{'t':1772366400.5}}\n{}",
+                "POST " + TOPIC + "/otlp/v1/logs\n\n{'resourceLogs':[{'scopeLogs':[{'logRecords':[{'timeUnixNano':'1',"
+                        + "'traceId':'0A','attributes':[{'key':'k','value':{'arrayValue':{'values':[{'intValue':1}]}}}]}]}]}]}",
                 "POST " + TOPIC + "/records:batch\n\n{'entries':[{'id':'a'," + VALUE + "}]}",
                 "GET " + TOPIC
                         + "/partitions/0/records?offset=0&limit=2&max_bytes=900&value_format=string\nAccept:application/json,*/*;q=0.5",
