@@ -68,6 +68,7 @@ final class OtlpRoutes {
                         "more than " + CHUNK_BYTES + " bytes of records, and an idempotency key or a sequence number");
             }
             TopicConfig config = appender.config(request.topic());
+            request.invocation().setRecordBytes(body.sizeBytes());
             for (List<Log> chunk : chunks) {
                 append(records(chunk, config));
                 new ProduceResults(results, producer.isIdempotent()).error().ifPresent(error -> {

@@ -28,6 +28,7 @@ public final class FunctionInvocation {
     private final Map<InvocationMetric, Long> counts = new EnumMap<>(InvocationMetric.class);
     private final Map<String, Long> errors = new TreeMap<>();
     private final AtomicLong searchedBytes = new AtomicLong();
+    private volatile long recordBytes;
     private boolean isIdle;
     private List<Change> changes = List.of();
     private Optional<QueueLag> queueLag = Optional.empty();
@@ -136,6 +137,15 @@ public final class FunctionInvocation {
     /** Returns the bytes that were searched since the last call of this method. */
     public long takeSearchedBytes() {
         return searchedBytes.getAndSet(0);
+    }
+
+    /** Tells the quotas the size of a write's records, if they can be far larger than its body. */
+    public void setRecordBytes(long bytes) {
+        recordBytes = bytes;
+    }
+
+    public long recordBytes() {
+        return recordBytes;
     }
 
     /** Marks this invocation as idle, which means that it had nothing to do. No metrics are sent for it. */

@@ -72,7 +72,7 @@ public final class OtlpRequest {
             throw HttpErrorException.badRequest("The body is not an OTLP request with logs in " + type.value() + ": "
                     + ErrorTextShortener.text(String.valueOf(e.getMessage())));
         }
-        if (request.logs.stream().mapToLong(Log::sizeBytes).sum() > HttpLimits.MAX_OTLP_STORED_BYTES) {
+        if (request.sizeBytes() > HttpLimits.MAX_OTLP_STORED_BYTES) {
             throw HttpErrorException.tooManyLogs("more than " + HttpLimits.MAX_OTLP_STORED_BYTES
                     + " bytes when each log record has a copy of its resource");
         }
@@ -82,6 +82,11 @@ public final class OtlpRequest {
     /** Returns the records that can be stored, in the order of the request. */
     public List<Log> logs() {
         return logs;
+    }
+
+    /** Returns about the size of all their values. */
+    public long sizeBytes() {
+        return logs.stream().mapToLong(Log::sizeBytes).sum();
     }
 
     public int rejectedCount() {

@@ -37,6 +37,10 @@ record HttpQuotas(ClientQuotas quotas, ServerEnvironment environment) {
             try {
                 return handler.answer(request);
             } finally {
+                long growth = call.recordBytes() - request.body().size();
+                if (growth > 0) {
+                    counter(quotas.writes(), call).ifPresent(counter -> counter.count(growth));
+                }
                 countRead(call, 0, 0);
             }
         });

@@ -114,6 +114,24 @@ final class QuotasIT {
     }
 
     @Test
+    void otlpRequestCountsWithEachCopyOfItsResource() {
+        SecureHttpClient http = user("exporter", "producer_byte_rate", 1_000);
+        admin.json("POST", "topics", "{'topic_name':'exported'}");
+        String logs =
+                "{'resourceLogs':[{'resource':{'attributes':[{'key':'%s'}]},'scopeLogs':[{'logRecords':[%s{}]}]}]}"
+                        .formatted("k".repeat(2_000), "{},".repeat(200));
+
+        assertThat(http.send("POST", "topics/exported/otlp/v1/logs", logs).statusCode())
+                .isEqualTo(200);
+        HttpResponse<String> refused = http.send("POST", "topics/exported/otlp/v1/logs", logs);
+
+        assertThat(refused.statusCode()).isEqualTo(429);
+        assertThat(refused.headers().firstValue("Retry-After")).isPresent();
+        assertThat(refused.body()).startsWith("{\"code\":8,");
+        setQuota("exporter", "producer_byte_rate", "null");
+    }
+
+    @Test
     void producerGetsItsThrottleTimeAndItsUsersHttpRequestIsRefusedUntilTheQuotaIsRemoved() throws IOException {
         SecureHttpClient http = user("writer", "producer_byte_rate", 10);
         AbstractRequest request = produce();
