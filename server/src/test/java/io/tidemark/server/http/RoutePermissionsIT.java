@@ -337,9 +337,9 @@ class RoutePermissionsIT {
             assertThat(answer.statusCode()).as("%s: %s", request, answer.body()).isEqualTo(403);
         }
         if (!request.method().equals("HEAD")) {
-            assertThat(answer.body())
-                    .as("%s", request)
-                    .contains("_AUTHORIZATION_FAILED", "The user alice lacks the permission");
+            // OTLP has gRPC's PERMISSION_DENIED in place of Kafka's error.
+            String error = request.path().contains("/otlp/") ? "{\"code\":7," : "_AUTHORIZATION_FAILED";
+            assertThat(answer.body()).as("%s", request).contains(error, "The user alice lacks the permission");
         }
     }
 
