@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the CPU time of stats beside that of DuckDB on the same JSON lines, and beside a search with only the quick compiler, as on
-# Lambda. Then models 86 GB on 250 functions with that time. Needs Linux, and micromamba or conda.
+# Prints the CPU time of stats, with that of its caller. Compares it with DuckDB on the same JSON lines, with the last release, and
+# with a search under only the C1 compiler, as on Lambda. Then models 86 GB on 250 functions. Needs Linux, and micromamba or conda.
 #
 # usage: benchmarks/stats.sh [PAIRS]     default: 5
 set -euo pipefail
@@ -15,8 +15,9 @@ cd "$(dirname "$0")/.."
 python=$(.ci/conda-folder duckdb python-duckdb=1.5.1 urllib3 zstd)/bin/python
 ./tidemark --version >/dev/null # builds
 ./mvnw -q -B test-compile dependency:build-classpath -Dmdep.outputFile=target/test-classpath -pl clients/java >&2
+last_release=$(.ci/build-release last)/tidemark
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 
-PYTHONPATH=clients/python/src "$python" -B benchmarks/stats.py "$directory" "$pairs" | table
+PYTHONPATH=clients/python/src "$python" -B benchmarks/stats.py "$directory" "$pairs" "$last_release" | table
 cat "$directory/model"

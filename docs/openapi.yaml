@@ -580,9 +580,9 @@ paths:
         - $ref: "#/components/parameters/parse"
         - name: stats
           in: query
-          description: The JSON of a `StatsQuestion`. The page then has `groups` in place of records.
+          description: The JSON of a `StatsQuery`. The page then has `rows` in place of records.
           schema: {type: string}
-          example: '{"by":"hour","group_by":["device"],"numbers":["temp"]}'
+          example: '{"by":"hour","group_by":["device"],"results":[{"max":"temp"}]}'
         - name: max_wait_ms
           in: query
           description: |
@@ -666,12 +666,13 @@ paths:
         - name: by
           in: query
           description: |
-            In place of `buckets`: one bucket for each such unit of the calendar, at most 1,000. A week begins on Monday.
+            In place of `buckets`: one bucket for each such unit or duration, at most 1,000. A week begins on Monday.
             `from` and `to` can cut the first and the last bucket.
-          schema: {type: string, enum: [minute, hour, day, week, month, year]}
+          schema:
+            $ref: "#/components/schemas/BucketWidth"
         - name: zone
           in: query
-          description: the zone of `by`, such as `Europe/Berlin` or `-05:00`; UTC if it is left out
+          description: the time zone of `by`, and of a `from` or `to` without an offset, such as `Europe/Berlin` or `-05:00`; UTC by default
           schema: {type: string}
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/regex"
@@ -4130,6 +4131,7 @@ components:
         | TOO_MANY_RECORDS | send the same records in smaller requests |
         | TOO_LARGE | a single record, or a batch of Kafka, is too large |
         | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records, or with `content_differs` for other content |
+        | AMBIGUOUS_ARRAY | `stats` would aggregate over several elements of an array that a condition or a group also names |
         | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
         | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` names it |
         | PAGE_TOKEN_REFUSED | the `page_token` is damaged, is for another topic or query, or lies above the end of a restored log; start again without it |
@@ -5675,74 +5677,91 @@ components:
         max_wait_ms: {type: [integer, "null"], format: int32, minimum: 0, maximum: 20000}
         stats:
           anyOf:
-            - $ref: "#/components/schemas/StatsQuestion"
+            - $ref: "#/components/schemas/StatsQuery"
             - type: [string, "null"]
       additionalProperties: false
-    StatsQuestion:
+    StatsQuery:
       description: |
-        Adds up the selected records. Fields are named as in `where`. A page ends when its groups may need `max_bytes` or 4 MiB.
-        The answer is JSON, and `order` has no effect. `follow` and `max_wait_ms` are refused, and so is `limit` outside a plan.
+        Aggregates the selected records. Fields are named as in `where`. A page ends when its rows may need `max_bytes` or 5.7 MB.
+        The response is JSON, and `order` has no effect. `follow` and `max_wait_ms` are refused, and so is `limit` outside a plan.
       type: object
+      required: [results]
       properties:
-        by: {type: [string, "null"], enum: [minute, hour, day, week, month, year, null]}
+        by:
+          anyOf:
+            - $ref: "#/components/schemas/BucketWidth"
+            - {type: "null", enum: [null]}
         zone: {type: [string, "null"], description: "such as `Europe/Oslo` or `-05:00`: of `by`, and of a `from` or `to` without an offset; UTC by default"}
         group_by:
-          $ref: "#/components/schemas/StatsFields"
-        numbers:
-          $ref: "#/components/schemas/StatsFields"
-        last:
-          $ref: "#/components/schemas/StatsFields"
-      additionalProperties: false
-    StatsFields:
-      type: [array, "null"]
-      maxItems: 10
-      items: {type: string, minLength: 1, maxLength: 200, description: with at most 20 dots}
-    StatsGroup:
-      description: What one page has of a group. Merge those with the same `time` and `group` from all pages and splits.
-      type: object
-      required: [group, count, numbers]
-      properties:
-        time: {type: integer, format: int64, description: "the start of the unit; absent without `by`, or without a timestamp"}
-        group:
-          description: a name for each field of `group_by`; null if the field is missing or null
-          type: array
-          items: {type: [string, "null"]}
-        count: {type: integer, format: int64, minimum: 1}
-        numbers:
-          description: an entry for each field of `numbers`, with exact decimals. With the count 0, it has nothing else.
+          type: [array, "null"]
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/StatsField"
+        results:
+          description: up to ten of each kind. With none, the rows have only the counts.
           type: array
           items:
-            type: object
-            required: [count]
-            properties:
-              count: {type: integer, format: int64, minimum: 0}
-              sum: {type: string}
-              min: {type: string}
-              max: {type: string}
-            additionalProperties: false
-        last:
-          description: Of all pages, keep the one with the greatest timestamp, then partition, then offset.
-          type: object
-          required: [timestamp, partition_id, offset, values]
-          properties:
-            timestamp: {type: integer, format: int64}
-            partition_id:
-              $ref: "#/components/schemas/PartitionId"
-            offset:
-              $ref: "#/components/schemas/Offset"
-            values:
-              description: the JSON text of each field of `last`; the text `null` if the record lacks it
-              type: array
-              items: {type: string}
-          additionalProperties: false
+            $ref: "#/components/schemas/StatsResult"
+        digits:
+          description: rounds each number of a `tally` to this many significant digits, a tie to the even one
+          type: [integer, "null"]
+          format: int32
+          minimum: 1
+          maximum: 17
       additionalProperties: false
+    BucketWidth:
+      anyOf:
+        - {type: string, enum: [minute, hour, day, week, month, year]}
+        - description: from one second to below a day, such as `10s`, `5m` or `1h30m`. `1d` and `1w` mean `day` and `week`.
+          type: string
+          pattern: "^([0-9]+(ms|[smhdw]))+$"
+    StatsField: {type: string, minLength: 1, maxLength: 200, description: with at most 20 dots}
+    StatsResult:
+      description: One kind of result, with its field. `StatsRow` describes the kinds.
+      type: object
+      minProperties: 1
+      maxProperties: 1
+      properties:
+        numbers: {$ref: "#/components/schemas/StatsField"}
+        sum: {$ref: "#/components/schemas/StatsField"}
+        min: {$ref: "#/components/schemas/StatsField"}
+        max: {$ref: "#/components/schemas/StatsField"}
+        last: {$ref: "#/components/schemas/StatsField"}
+        tally: {$ref: "#/components/schemas/StatsField"}
+        distinct: {$ref: "#/components/schemas/StatsField"}
+      additionalProperties: false
+    StatsRow:
+      description: |
+        What one page has of a group, in this order:
+
+        1. Only with `by`: the start of the time bucket, or null for records without a timestamp.
+        2. A name for each field of `group_by`; null if the field is missing or null.
+        3. The number of records.
+        4. A cell for each of `results`.
+
+        Merge the rows with the same time and names from all pages and splits, in any order. Numbers from records are exact
+        decimals in strings, each with only one spelling.
+
+        | kind | cell | merge |
+        |---|---|---|
+        | `numbers` | how many numbers the field has | add |
+        | `sum`, `min`, `max` | a decimal, or null without a number | add, or keep the extreme |
+        | `last` | `[timestamp, partition, offset, value]`. The value is JSON in a string, and `"null"` if the record lacks it | keep the greatest timestamp, then partition, then offset |
+        | `tally` | each number and how often it occurs, in any order, such as `["9",2,"13",1]` | add the counts of equal numbers |
+        | `distinct` | the names that the field would give to groups, without null | unite |
+
+        An average is `sum` divided by `numbers`. The percentile p of a tally with n numbers is the number at the rank ceil(p × n / 100), counted from 1.
+      type: array
+      items:
+        type: [integer, string, array, "null"]
+        items: {type: [integer, string]}
     RangeTime:
       anyOf:
         - type: integer
           format: int64
           minimum: 0
         - $ref: "#/components/schemas/TimestampText"
-        - {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9:.]+$", description: only with a `zone` in `stats`}
+        - {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9:.]+$", description: only with a `zone` of `stats` or of a histogram}
         - type: "null"
     RecordPage:
       type: object
@@ -5785,15 +5804,16 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/LostOffsets"
-        groups:
+        rows:
           description: only with `stats`, in any order; a plan has none
           type: array
           items:
-            $ref: "#/components/schemas/StatsGroup"
+            $ref: "#/components/schemas/StatsRow"
+        digits: {type: integer, format: int32, description: "only if `stats` has it: the numbers of the tallies are rounded"}
         without_number:
-          description: only with `stats`; for each field of `numbers`, how many records of this page's groups have no number in it
-          type: array
-          items: {type: integer, format: int64, minimum: 0}
+          description: only with `stats`; for each field whose numbers a result takes, how many records of this page's rows have none
+          type: object
+          additionalProperties: {type: integer, format: int64, minimum: 0}
         too_large:
           description: only with `stats`; the records that are in no group, because they or their names are too large, or because their schema cannot decode them
           type: array

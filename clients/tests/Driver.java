@@ -230,6 +230,9 @@ public class Driver {
                 case "group_by" -> query.groupBy(texts(value));
                 case "numbers" -> query.numbers(texts(value));
                 case "last" -> query.last(texts(value));
+                case "percentiles" -> query.percentiles(value.propertyStream().map(Map.Entry::getKey).toArray(String[]::new));
+                case "digits" -> query.digits(value.asInt());
+                case "distinct" -> query.distinct(texts(value));
                 case "max_groups" -> query.maxGroups(value.asInt());
                 case "decimal_mark" -> query.decimalMark(value.asText());
                 case "partition" -> query.partition(value.asInt());
@@ -261,6 +264,14 @@ public class Driver {
                     .orElse(null));
         }
         query.path("last").forEach(field -> row.add(group.last(field.asText())));
+        query.path("percentiles").forEachEntry((field, percents) -> {
+            List<String> numbers = percents.valueStream()
+                    .flatMap(percent -> group.percentile(field, percent.asDouble()).stream())
+                    .map(number -> number.toPlainString())
+                    .toList();
+            row.add(numbers.isEmpty() ? null : numbers);
+        });
+        query.path("distinct").forEach(field -> row.add(group.distinct(field.asText())));
         return row;
     }
 

@@ -1271,6 +1271,24 @@ class Stats(Case):
             self.assertEqual(any(each.headers.get("priority") for each in self.proxy.requests), has_splits)
         self.assertRegex(self.warnings("stats", query=query), "2 .*could not be added.*n/a")
 
+    def test_percentiles_and_distinct_counts_are_exact_also_in_tiny_splits_with_lost_replies(self):
+        self.create(partitions=2)
+        self.write_json(*(f'{{"ms":{n * 10.5},"user":"u{n % 4}"}}' for n in range(12)), partitions=2)
+        query = {"by": "12h", "percentiles": {"ms": [50, 99.9]}, "distinct": ["user"]}
+        noon = 1779278400000
+
+        self.assertEqual(self.do("stats", query=query)["groups"], [[noon, 12, ["52.5", "115.5"], 4]])
+        self.proxy.fate, self.faults = self.shrink, unreliable("percentiles")
+        self.assertEqual(self.do("stats", query=query)["groups"], [[noon, 12, ["52.5", "115.5"], 4]])
+        self.assertEqual(self.do("stats", query=query | {"digits": 2})["groups"], [[noon, 12, ["52", "120"], 4]])
+        self.fails("more than 10 different values.*digits", "stats", query=query | {"max_groups": 1})
+
+    def test_sum_over_an_array_that_a_condition_names_is_refused(self):
+        self.create()
+        self.write_json('{"items":[{"sku":"tea","price":7},{"sku":"pot","price":100}]}')
+
+        self.fails("several elements", "stats", query={"where": "items.sku=tea", "numbers": ["items.price"]})
+
     def test_range_without_a_zone_is_in_that_of_the_question(self):
         self.create()
         self.write_json("{}", "{}", "{}")

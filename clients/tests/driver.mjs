@@ -48,12 +48,14 @@ function shown(record, job) {
   };
 }
 
-const shownGroup = ({ time, names, count, numbers, last }) => [
+const shownGroup = ({ time, names, count, numbers, last, exactPercentiles, distinct }) => [
   time && time.getTime(),
   ...Object.values(names),
   count,
   ...Object.values(numbers).map((each) => each && [each.count, ...Object.values(each.exact), each.average]),
   ...Object.values(last),
+  ...Object.values(exactPercentiles).map((each) => each && Object.values(each)),
+  ...Object.values(distinct),
 ];
 
 const newRecord = (given) => ({

@@ -56,7 +56,9 @@ def shown_group(group):
         each and [each.count, *(f"{n:f}" for n in each[1:4]), float(each.average)] for each in group.numbers.values()
     ]
     time_ms = group.time and round(group.time.timestamp() * 1000)
-    return [time_ms, *group.names.values(), group.count, *numbers, *group.last.values()]
+    percentiles = [each and [f"{n:f}" for n in each.values()] for each in group.percentiles.values()]
+    values = [*group.last.values(), *percentiles, *group.distinct.values()]
+    return [time_ms, *group.names.values(), group.count, *numbers, *values]
 
 
 def new_record(given):

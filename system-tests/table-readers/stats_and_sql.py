@@ -32,7 +32,8 @@ chance, fates = random.Random(SEED), random.Random(SEED)
 # The clocks change within hours of these times: in Oslo and in New York. The year ends at the last one.
 STARTS_MS = [1792886400000, 1793505600000, 1767222000000]
 ZONES = ["UTC", "Europe/Oslo", "America/New_York", "Asia/Kolkata"]
-CLOCK_UNITS_MS = {"minute": 60_000, "hour": 3_600_000}
+CLOCK_UNITS_MS = {"minute": 60_000, "hour": 3_600_000, "45s": 45_000, "5m": 300_000, "20m": 1_200_000}
+PERCENTS = ["0", "7", "25", "33.3", "50", "90", "99", "99.9", "100"]
 DATE_FORMS = {"day": "%Y-%m-%d", "week": "%Y-%m-%d", "month": "%Y-%m", "year": "%Y"}
 
 NAMES = {
@@ -57,6 +58,9 @@ class Question(NamedTuple):
     number: str
     where: str | None
     start_ms: int
+    percents: list[str]
+    digits: int | None
+    distinct: str
 
 
 def random_value(serial: int) -> str:
@@ -83,7 +87,7 @@ def write_records(topic: Any) -> None:
         {
             "serial": serial,
             "part": chance.randrange(3),
-            "ms": chance.choice(STARTS_MS) + chance.randrange(24) * 900_000 + chance.choice([0, 0, 59_999]),
+            "ms": chance.choice(STARTS_MS) + chance.randrange(24) * 900_000 + chance.choice([0, 0, 59_999, 420_000]),
             "key": f"k{chance.randrange(5)}",
             "source": chance.choice(["web", "app", None]),
             "value": random_value(serial),
@@ -128,17 +132,20 @@ def of_sql(question: Question) -> list[tuple[Any, ...]]:
         time = f"strftime(date_trunc('{question.by}', {local}), '{DATE_FORMS[question.by]}')" if question.by else "NULL"
     number = NUMBERS[question.number]
     columns = ", ".join([time, *(NAMES[name] for name in question.group_by)])
+    quantiles = ", ".join(f"quantile_disc({number}, {Decimal(percent) / 100})" for percent in question.percents)
     rows = duckdb.execute(f"""
-        SELECT {columns}, count(*), sum({number}), min({number}), max({number}), arg_max(serial, (ms, part, serial)),
-            count({number}), avg({number})
+        SELECT [{quantiles}], count(DISTINCT {NAMES[question.distinct]}), {columns}, count(*),
+            sum({number}), min({number}), max({number}), arg_max(serial, (ms, part, serial)), count({number}), avg({number})
         FROM records WHERE ms >= {question.start_ms} AND ({CONDITIONS.get(question.where or "", "true")}) GROUP BY ALL
         """).fetchall()
     exact = []
-    for *row, count, rough in rows:
+    for percentiles, distinct, *row, count, rough in rows:
         # The average of DuckDB is a double.
         average = Context(17).divide(row[-4], count) if count else None
         assert average is None or abs(float(average) - rough) <= 1e-12 * abs(rough), (average, rough)
-        exact.append((*row, average))
+        if question.digits and count:
+            percentiles = [Context(question.digits).plus(each) for each in percentiles]
+        exact.append((*row, average, *percentiles, distinct))
     return exact
 
 
@@ -149,7 +156,10 @@ def of_command(question: Question, url: str) -> list[tuple[Any, ...]]:
     words += [f"--{name}={question.number}" for name in ("sum", "min", "max")] + [
         "--last=serial",
         f"--avg={question.number}",
+        f"--percentile={','.join(question.percents)}:{question.number}",
+        f"--distinct={question.distinct}",
     ]
+    words += [f"--digits={question.digits}"] if question.digits else []
     done = subprocess.run(["./tidemark", "stats", TOPIC, *words], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
     rows = []
@@ -168,6 +178,9 @@ def of_client(question: Question, url: str) -> list[tuple[Any, ...]]:
         "zone": question.zone,
         "group_by": question.group_by,
         "numbers": question.number,
+        "percentiles": {question.number: [float(percent) for percent in question.percents]},
+        "digits": question.digits,
+        "distinct": question.distinct,
     }
     where: dict[str, Any] = {"where": question.where} if question.where else {}
     rows = []
@@ -176,7 +189,9 @@ def of_client(question: Question, url: str) -> list[tuple[Any, ...]]:
     ):
         _, total, least, most, average = group.numbers[question.number] or 5 * [None]
         time = group.time and time_of(question, group.time)
-        rows.append((time, *group.names.values(), group.count, total, least, most, group.last["serial"], average))
+        percentiles = (group.percentiles[question.number] or dict.fromkeys(question.percents)).values()
+        results = total, least, most, group.last["serial"], average, *percentiles, group.distinct[question.distinct]
+        rows.append((time, *group.names.values(), group.count, *results))
     return rows
 
 
@@ -200,6 +215,9 @@ def main() -> None:
             chance.choice(list(NUMBERS)),
             chance.choice([None, None, *CONDITIONS]),
             chance.choice([0, 0, STARTS_MS[0] + 900_000]),
+            chance.sample(PERCENTS, 3),
+            chance.choice([None, None, 1, 3]),
+            chance.choice(list(NAMES)),
         )
         expected = of_sql(question)
         groups += len(expected)

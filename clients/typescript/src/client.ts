@@ -110,7 +110,18 @@ const SELECTION = [
   "partition",
   "readCommitted",
 ] as const;
-const QUESTION = ["by", "zone", "groupBy", "numbers", "last", "maxGroups", "maxParallel"] as const;
+const QUESTION = [
+  "by",
+  "zone",
+  "groupBy",
+  "numbers",
+  "last",
+  "percentiles",
+  "digits",
+  "distinct",
+  "maxGroups",
+  "maxParallel",
+] as const;
 const SEARCH = ["start", "cursor", ...SELECTION, "onLost", "signal"] as const;
 const RANGE = ["start", "end", ...SELECTION, "newestFirst"] as const;
 
@@ -269,7 +280,7 @@ export class Topic<V = unknown> {
     return findSplits(new Pages(this.#http, this.#path, options), this.name, this.#checked(rangeOf(options)));
   }
 
-  /** Adds up what `read` would give, in groups. A large range runs in as many splits at once as the API allows. */
+  /** Aggregates what `read` would give, in groups. A large range runs in as many splits at once as the API allows. */
   async stats(given: StatsOptions = {}): Promise<Stats> {
     const options = checkedOptions("stats", given, ["start", "end", ...SELECTION, ...QUESTION, "onLost", "signal"]);
     requireValues(given);

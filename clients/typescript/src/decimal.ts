@@ -16,8 +16,10 @@ export function add(a: string, b: string): string {
 
 export function compare(a: string, b: string): number {
   // Rounding keeps the order, so only numbers that round to the same need all their digits.
+  const rough = Number(a) - Number(b);
+  if (rough) return Math.sign(rough);
   const scale = Math.max(scaleOf(a), scaleOf(b));
-  return Math.sign(Number(a) - Number(b) || Number(scaled(a, scale) - scaled(b, scale)));
+  return Math.sign(Number(scaled(a, scale) - scaled(b, scale)));
 }
 
 export function divide(text: string, count: number): number {

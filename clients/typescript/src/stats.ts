@@ -1,16 +1,18 @@
-/** Reads the pages of a question, and merges their groups. */
+/** Reads the pages of a stats query, and turns their rows into groups. */
 
 import type { Query } from "./cursor.js";
-import { add, compare, divide } from "./decimal.js";
+import { divide } from "./decimal.js";
 import { fromJson, isJson, toJson } from "./encoding.js";
-import { RecordsLost, TidemarkError, warn } from "./errors.js";
+import { RecordsLost, warn } from "./errors.js";
+import { type Cells, type Kind, type MergedGroup, percentilesOf, RowMerge } from "./merge.js";
 import { heldBackOf, type Page, type Pages, type PageSettings } from "./pages.js";
 import type { ReaderOptions } from "./read.js";
 import { planTokens } from "./splits.js";
 
 /** Fields are named as in conditions. */
 export interface Question {
-  by?: "minute" | "hour" | "day" | "week" | "month" | "year";
+  /** A unit, or a duration below a day, such as "10s", "5m" or "1h30m". */
+  by?: "minute" | "hour" | "day" | "week" | "month" | "year" | `${number}${string}`;
   /** Such as "Europe/Oslo", for `by`, and for a `start` or `end` that names no zone. Without it, units and dates are in UTC. */
   zone?: string;
   groupBy?: string | readonly string[];
@@ -18,7 +20,13 @@ export interface Question {
   numbers?: string | readonly string[];
   /** The fields to take from the record with the greatest timestamp in each group. */
   last?: string | readonly string[];
-  /** More groups are an error. The default is 100,000. */
+  /** The percents for each field, such as `{ ms: [50, 99.9] }`. */
+  percentiles?: Readonly<Record<string, number | readonly number[]>>;
+  /** Rounds the percentiles to this many significant digits, which needs less memory. */
+  digits?: number;
+  /** The fields whose different values are counted. */
+  distinct?: string | readonly string[];
+  /** More groups are an error, and so are ten times as many values for `percentiles` and `distinct`. The default is 100,000. */
   maxGroups?: number;
   /** Sends fewer requests at once than the API allows. */
   maxParallel?: number;
@@ -37,12 +45,17 @@ export interface Numbers {
 
 /** The records that have one time and the same names. Each object has the fields that the call has named. */
 export interface Group {
-  /** The start of the unit. */
+  /** The start of the time bucket. */
   time: Date | null;
   names: Record<string, string | null>;
   count: number;
   numbers: Record<string, Numbers | null>;
   last: Record<string, unknown>;
+  /** By field, and then by percent. */
+  percentiles: Record<string, Record<number, number> | null>;
+  /** The same with all their digits. */
+  exactPercentiles: Record<string, Record<number, string> | null>;
+  distinct: Record<string, number>;
 }
 
 /** The groups by time, and then by their names. A call with neither has one group, also for no records. */
@@ -51,25 +64,21 @@ export interface Stats extends Array<Group> {
   readonly uncompared: number;
   /** For each partition, how many offsets are left out because a transaction is open. */
   readonly heldBack: ReadonlyMap<number, number>;
+  /** The significant digits to which the percentiles are rounded. It is null if they are exact. */
+  readonly digits: number | null;
 }
 
-/** With the count 0, it has nothing else. */
-type Total = { count: number } & Numbers["exact"];
+type StatsPage = Page & { rows: unknown[][]; too_large?: Page["lost"] };
 
-/** What some pages have of a group. */
-interface Part {
-  time?: number;
-  group: (string | null)[];
-  count: number;
-  numbers: Total[];
-  last?: { timestamp: number; partition_id: number; offset: number; values: string[] } | undefined;
-}
+/** For each option that names fields, the results that the API must give. */
+const KINDS = {
+  numbers: ["numbers", "sum", "min", "max"],
+  last: ["last"],
+  percentiles: ["tally"],
+  distinct: ["distinct"],
+} as const;
+const OPTIONS = Object.keys(KINDS) as (keyof typeof KINDS)[];
 
-type StatsPage = Page & { groups: Part[]; too_large?: Page["lost"] };
-
-const NUMBER = /^-?\d{1,100}(\.\d{1,100})?$/;
-/** The names and last values may have so many characters for each group that is allowed. */
-const CHARS_PER_GROUP = 1000;
 const LOSSES = [
   ["lost", "were deleted before the read reached them"],
   ["too_large", "are too large, cannot be decoded, or have too long a name for a group"],
@@ -81,9 +90,11 @@ export class StatsRead {
   readonly #topic: string;
   readonly #query: Query;
   readonly #options: Question & ReaderOptions;
-  readonly #fields: Record<"group_by" | "numbers" | "last", string[]>;
-  readonly #groups = new Map<string, Part>();
-  #chars = 0;
+  readonly #fields: Record<"names" | keyof typeof KINDS, string[]>;
+  readonly #percents: Map<string, number[]>;
+  /** The kind and the field of each cell in a row. */
+  readonly #results: (readonly [Kind, string])[];
+  readonly #merge: RowMerge;
   #uncompared = 0;
   #example: { field: string; value: string } | undefined;
 
@@ -93,18 +104,32 @@ export class StatsRead {
     query: Query,
     options: Question & ReaderOptions,
   ) {
-    const { by, zone, groupBy = [], numbers = [], last = [] } = options;
+    const { by, zone, digits, maxGroups = 100_000 } = options;
     this.#pages = pages;
     this.#topic = topic;
     this.#options = options;
-    this.#fields = { group_by: [groupBy].flat(), numbers: [numbers].flat(), last: [last].flat() };
-    this.#query = { ...query, stats: { by, zone, ...this.#fields } };
+    this.#percents = percentsOf(options.percentiles ?? {});
+    this.#fields = {
+      names: fieldsOf(options.groupBy),
+      numbers: fieldsOf(options.numbers),
+      last: fieldsOf(options.last),
+      percentiles: [...this.#percents.keys()],
+      distinct: fieldsOf(options.distinct),
+    };
+    this.#results = OPTIONS.flatMap((option) =>
+      this.#fields[option].flatMap((field) => KINDS[option].map((kind) => [kind, field] as const)),
+    );
+    const results = this.#results.map(([kind, field]) => ({ [kind]: field }));
+    this.#query = { ...query, stats: { by, zone, group_by: this.#fields.names, results, digits } };
+    this.#merge = new RowMerge(
+      Boolean(by),
+      this.#fields.names.length,
+      this.#results.map(([kind]) => kind),
+      maxGroups,
+    );
   }
 
   async read(): Promise<Stats> {
-    if (!this.#options.by && !this.#fields.group_by.length) {
-      this.#merge({ group: [], count: 0, numbers: [] });
-    }
     const pages = this.#pages(this.#options);
     const first = this.#add(await pages.fetch(this.#query, false));
     const width = Math.min(first.max_parallel ?? 1, this.#options.maxParallel ?? Infinity);
@@ -118,16 +143,12 @@ export class StatsRead {
           " meets the conditions. To see such values, group by that field, or ask for its last value.",
       );
     }
-    const groups = [...this.#groups.values()].sort(inOrder).map((part) => this.#group(part));
-    const counted = groups.filter((group) => group.count);
-    for (const part of ["names", "numbers", "last"] as const) {
-      for (const field of Object.keys(counted[0]?.[part] ?? {})) {
-        if (counted.every((group) => group[part][field] === null)) {
-          warn(`In ${this.#topic}, no group has a value for the field ${field}.`);
-        }
-      }
+    const groups = this.#merge.sortedGroups().map((merged) => this.#group(merged));
+    for (const field of this.#emptyFields(groups.filter((group) => group.count))) {
+      warn(`In ${this.#topic}, no group has a value for the field ${field}.`);
     }
-    return Object.assign(groups, { uncompared: this.#uncompared, heldBack: heldBackOf(first) });
+    const digits = this.#options.digits ?? null;
+    return Object.assign(groups, { uncompared: this.#uncompared, heldBack: heldBackOf(first), digits });
   }
 
   async #readSplits(tokens: string[], width: number): Promise<void> {
@@ -167,79 +188,75 @@ export class StatsRead {
         this.#options.onLost(lost);
       }
     }
-    page.groups.forEach((part) => this.#merge(part));
+    this.#merge.add(page.rows);
     return page;
   }
 
-  #merge(part: Part): void {
-    const { maxGroups = 100_000 } = this.#options;
-    const key = JSON.stringify([part.time, part.group]);
-    const old = this.#groups.get(key);
-    const group = old ? merged(old, part) : part;
-    this.#groups.set(key, group);
-    this.#chars += charsOf(group) - (old ? charsOf(old) : 0);
-    if (this.#groups.size > maxGroups || this.#chars > CHARS_PER_GROUP * maxGroups) {
-      const excess =
-        this.#groups.size > maxGroups
-          ? `${maxGroups} groups`
-          : `${CHARS_PER_GROUP * maxGroups} characters in the names and last values of the groups`;
-      throw new TidemarkError(
-        `There are more than ${excess}. Ask for a larger unit of time, fewer fields or fewer records, or raise maxGroups.`,
-      );
-    }
+  /** Returns the fields for which none of the groups has a value. */
+  #emptyFields(groups: Group[]): Set<string> {
+    const empty = (["names", ...OPTIONS] as const).flatMap((part) =>
+      this.#fields[part].filter((field) =>
+        groups.every((group) => group[part][field] === (part === "distinct" ? 0 : null)),
+      ),
+    );
+    return new Set(groups.length ? empty : []);
   }
 
-  #group({ time, group, count, numbers, last }: Part): Group {
-    const named = <T>(fields: string[], value: (index: number) => T): Record<string, T> =>
-      Object.fromEntries(fields.map((field, index) => [field, value(index)]));
+  #cell<K extends Kind>({ cells }: MergedGroup, kind: K, field: string): Cells[K] | undefined {
+    return cells[this.#results.findIndex((result) => result[0] === kind && result[1] === field)] as
+      Cells[K] | undefined;
+  }
+
+  #group(merged: MergedGroup): Group {
+    const fields = this.#fields;
+    const exactPercentiles = named(fields.percentiles, (field) => {
+      const tally = this.#cell(merged, "tally", field);
+      return tally?.size ? Object.fromEntries(percentilesOf(tally, this.#percents.get(field) ?? [])) : null;
+    });
     return {
-      time: time === undefined ? null : new Date(time),
-      names: named(this.#fields.group_by, (index) => group[index] ?? null),
-      count,
-      numbers: named(this.#fields.numbers, (index) => numbersOf(numbers[index])),
-      last: named(this.#fields.last, (index) => {
-        const json = last?.values[index] ?? "null";
+      time: merged.time === null ? null : new Date(merged.time),
+      names: named(fields.names, (_, index) => merged.names[index] ?? null),
+      count: merged.count,
+      numbers: named(fields.numbers, (field) => this.#numbers(merged, field)),
+      last: named(fields.last, (field) => {
+        const json = this.#cell(merged, "last", field)?.[3] ?? "null";
         return isJson(json) ? fromJson(json) : json;
       }),
+      percentiles: named(fields.percentiles, (field) => {
+        const exact = exactPercentiles[field];
+        return exact ? named(Object.keys(exact), (percent) => Number(exact[percent])) : null;
+      }),
+      exactPercentiles,
+      distinct: named(fields.distinct, (field) => this.#cell(merged, "distinct", field)?.size ?? 0),
     };
+  }
+
+  #numbers(merged: MergedGroup, field: string): Numbers | null {
+    const count = this.#cell(merged, "numbers", field);
+    const [sum, min, max] = (["sum", "min", "max"] as const).map((kind) => this.#cell(merged, kind, field));
+    if (!count || !sum || !min || !max) return null;
+    const exact = { sum, min, max };
+    return { count, sum: Number(sum), min: Number(min), max: Number(max), average: divide(sum, count), exact };
   }
 }
 
-function charsOf({ group, last }: Part): number {
-  return [...group, ...(last?.values ?? [])].reduce((chars, text) => chars + (text?.length ?? 0), 0);
+function named<T>(fields: string[], value: (field: string, index: number) => T): Record<string, T> {
+  return fields.length ? Object.fromEntries(fields.map((field, index) => [field, value(field, index)])) : {};
 }
 
-function merged(old: Part, part: Part): Part {
-  const [a, b] = [old.last, part.last];
-  const isOldLater =
-    a && b && (a.timestamp - b.timestamp || a.partition_id - b.partition_id || a.offset - b.offset) > 0;
-  const numbers = part.numbers.map((more, index) => {
-    const before = old.numbers[index];
-    if (!before?.count || !more.count) return before?.count ? before : more;
-    return {
-      count: before.count + more.count,
-      sum: add(before.sum, more.sum),
-      min: compare(before.min, more.min) < 0 ? before.min : more.min,
-      max: compare(before.max, more.max) > 0 ? before.max : more.max,
-    };
-  });
-  return { ...part, count: old.count + part.count, numbers, last: isOldLater ? a : b };
+function fieldsOf(given: string | readonly string[] = []): string[] {
+  return [...new Set([given].flat())];
 }
 
-function numbersOf(total: Total | undefined): Numbers | null {
-  if (!total?.count) return null;
-  const { count, sum, min, max } = total;
-  const exact = { sum, min, max };
-  return { count, sum: Number(sum), min: Number(min), max: Number(max), average: divide(sum, count), exact };
-}
-
-/** Numbers go by their size, then come texts, and last the missing name. */
-function inOrder(one: Part, other: Part): number {
-  const kindOf = (name: string | null): number => (name === null ? 2 : NUMBER.test(name) ? 0 : 1);
-  const byName = (a: string | null, b: string | null): number =>
-    a === b
-      ? 0
-      : kindOf(a) - kindOf(b) || (kindOf(a) ? 0 : compare(a ?? "", b ?? "")) || ((a ?? "") < (b ?? "") ? -1 : 1);
-  const byTime = one.time === other.time ? 0 : (one.time ?? Infinity) - (other.time ?? Infinity);
-  return one.group.reduce((order, name, index) => order || byName(name, other.group[index] ?? null), byTime);
+function percentsOf(given: NonNullable<Question["percentiles"]>): Map<string, number[]> {
+  const isPercent = (percent: unknown): boolean => typeof percent === "number" && percent >= 0 && percent <= 100;
+  const percents = new Map(Object.entries(given).map(([field, each]) => [field, [each].flat()]));
+  if (
+    Array.isArray(given) ||
+    typeof given !== "object" ||
+    percents.values().some((each) => !each.length || !each.every(isPercent))
+  ) {
+    throw new TypeError("percentiles needs numbers from 0 to 100 for each field, such as { ms: [50, 99.9] }.");
+  }
+  return percents;
 }

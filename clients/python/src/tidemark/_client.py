@@ -21,7 +21,7 @@ from ._read import OnLost, Records
 from ._records import Form, Headers, NewRecord, Position, checked_form, to_base64, to_bytes
 from ._settings import compare_settings
 from ._splits import Splits, find_splits, parse_split
-from ._stats import Stats, StatsRead, local_range
+from ._stats import Aggregation, Stats, StatsRead, fields_of, local_range, percents_of
 from ._times import Time, duration_ms, for_api, moves, time_ms
 from ._write import Writer
 
@@ -246,11 +246,14 @@ class Topic:
         start: Time = _ALL,
         end: Time = _ALL,
         *,
-        by: Literal["minute", "hour", "day", "week", "month", "year"] | None = None,
+        by: str | None = None,
         zone: str | None = None,
         group_by: str | Sequence[str] = (),
         numbers: str | Sequence[str] = (),
         last: str | Sequence[str] = (),
+        percentiles: Mapping[str, float | Sequence[float]] | None = None,
+        digits: int | None = None,
+        distinct: str | Sequence[str] = (),
         max_groups: int = 100_000,
         max_parallel: int | None = None,
         search: str = _ALL,
@@ -266,9 +269,12 @@ class Topic:
         read_committed: bool = True,
         on_lost: OnLost | None = None,
     ) -> Stats:
-        """Adds up what `read` would give, in one group for each unit `by` and each value of the fields `group_by`.
+        """Aggregates what `read` would give, in one group for each time bucket and each value of the fields `group_by`.
 
+        `by` is "minute", "hour", "day", "week", "month", "year", or a duration below a day, such as "10s" or "5m".
         `numbers` names the fields to add up, and `last` those to take from the record with the greatest timestamp.
+        `percentiles`, such as `{"ms": [50, 99.9]}`, are exact, unless `digits` rounds them to so many significant digits.
+        `distinct` names the fields whose different values are counted.
         `zone` applies to `by`, and to a `start` or `end` that names none. Without it, units and dates are in UTC.
         A large range runs in as many threads as the API allows, or in `max_parallel`. More than `max_groups` are an error.
         """
@@ -277,10 +283,18 @@ class Topic:
         start, end = _ALL if "from" in local else start, _ALL if "to" in local else end
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed) | local
         query |= _text_options(regex, exclude, parse)
-        lists = {"group_by": group_by, "numbers": numbers, "last": last}
-        fields = {name: [given] if isinstance(given, str) else list(given) for name, given in lists.items()}
-        query |= _end_and_order(end, False) | {"stats": {"by": by, "zone": str(zone) if zone else None, **fields}}
-        return StatsRead(self._http, self._path, self.name, query, max_groups, on_lost).read(max_parallel)
+        query |= _end_and_order(end, False)
+        asked = Aggregation(
+            by or None,
+            str(zone) if zone else None,
+            fields_of(group_by),
+            fields_of(numbers),
+            fields_of(last),
+            percents_of(percentiles),
+            fields_of(distinct),
+            digits,
+        )
+        return StatsRead(self._http, self._path, self.name, query, asked, max_groups, on_lost).read(max_parallel)
 
     def follow(
         self,

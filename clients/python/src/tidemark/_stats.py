@@ -1,12 +1,13 @@
-"""Reads the pages of a question, and merges their groups."""
+"""Reads the pages of a stats query, and turns their rows into groups."""
 
 from __future__ import annotations
 
 import json
 import re
 import threading
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime, timedelta, timezone, tzinfo
+from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ._errors import RecordsLost, TidemarkError
@@ -20,18 +21,18 @@ if TYPE_CHECKING:
     from decimal import Decimal
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
-_NUMBER = r"-?[0-9]{1,100}(\.[0-9]{1,100})?"
 _LOCAL_TIME = r"\d{4}-\d\d-\d\d([Tt ][\d:.]+)?"
 _LOSSES = {
     "lost": "were deleted before the read reached them",
     "too_large": "are too large, cannot be decoded, or have too long a name for a group",
 }
-# A number has up to 400 digits and an exponent of 400, so no sum is rounded.
-_EXACT_DIGITS = 2000
-# A float has no more digits.
-_AVERAGE_DIGITS = 17
-# The names and last values may have so many characters for each group that is allowed.
-_CHARS_PER_GROUP = 1000
+# For each argument of `stats` that names fields, the results that the API must give.
+_KINDS = {
+    "numbers": ("numbers", "sum", "min", "max"),
+    "last": ("last",),
+    "percentiles": ("tally",),
+    "distinct": ("distinct",),
+}
 
 
 class Numbers(NamedTuple):
@@ -48,46 +49,93 @@ class Group(NamedTuple):
     """The records that have one time and the same names. Each dict has the fields that the call has named."""
 
     time: datetime | None
-    """The start of the unit, in the zone of the call."""
+    """The start of the time bucket, in the zone of the call."""
     names: dict[str, str | None]
     count: int  # type: ignore[assignment]
     numbers: dict[str, Numbers | None]
     last: dict[str, Any]
+    percentiles: dict[str, dict[float, Decimal] | None]
+    """By field, and then by percent."""
+    distinct: dict[str, int]
 
 
 class Stats(list[Group]):
     """The groups by time, and then by their names. A call with neither has one group, also for no records."""
 
-    def __init__(self, groups: Iterable[Group], uncompared: int, held_back: dict[int, int]) -> None:
+    def __init__(
+        self, groups: Iterable[Group], uncompared: int, held_back: dict[int, int], digits: int | None = None
+    ) -> None:
         super().__init__(groups)
         self.uncompared = uncompared
         """How many records have a value that could not be added or compared."""
         self.held_back = held_back
         """For each partition, how many offsets are left out because a transaction is open."""
+        self.digits = digits
+        """The significant digits to which the percentiles are rounded. It is None if they are exact."""
+
+
+class Aggregation(NamedTuple):
+    """The arguments of `stats` that decide its groups and results."""
+
+    by: str | None
+    zone: str | None
+    group_by: list[str]
+    numbers: list[str]
+    last: list[str]
+    percentiles: dict[str, list[float]]
+    distinct: list[str]
+    digits: int | None
+
+    def results(self) -> list[tuple[str, str]]:
+        """Returns the kind and the field of each cell in a row."""
+        return [(kind, field) for name, kinds in _KINDS.items() for field in getattr(self, name) for kind in kinds]
+
+    def for_api(self) -> dict[str, Any]:
+        results = [{kind: field} for kind, field in self.results()]
+        return {"by": self.by, "zone": self.zone, "group_by": self.group_by, "results": results, "digits": self.digits}
+
+
+def fields_of(given: str | Sequence[str]) -> list[str]:
+    return [given] if isinstance(given, str) else list(dict.fromkeys(given))
+
+
+def percents_of(given: Mapping[str, float | Sequence[float]] | None) -> dict[str, list[float]]:
+    example = 'such as percentiles={"ms": [50, 99.9]}'
+    if not isinstance(given or {}, Mapping):
+        raise TypeError(f"percentiles needs a dict from fields to percents, {example}.")
+    percents = {field: list(each) if isinstance(each, Iterable) else [each] for field, each in (given or {}).items()}
+    for field, each in percents.items():
+        if not each or any(isinstance(percent, str | bool | None) or not 0 <= percent <= 100 for percent in each):
+            raise ValueError(f"The percentiles of {field} need numbers from 0 to 100, {example}.")
+    return percents
 
 
 class StatsRead:
     """Is used once. Its threads merge one page at a time, in any order."""
 
     def __init__(
-        self, http: Http, path: str, topic: str, query: dict[str, Any], max_groups: int, on_lost: OnLost | None
+        self,
+        http: Http,
+        path: str,
+        topic: str,
+        query: dict[str, Any],
+        asked: Aggregation,
+        max_groups: int,
+        on_lost: OnLost | None,
     ) -> None:
         # Most programs never get here, and the import would slow their start.
-        from decimal import Context
+        from ._merge import RowMerge
 
-        self._exact, self._rounded = Context(_EXACT_DIGITS), Context(_AVERAGE_DIGITS)
         self._http, self._path, self._pages = http, path, Pages(http, path)
-        self._topic, self._query, self._max_groups, self._on_lost = topic, query, max_groups, on_lost
+        self._topic, self._asked, self._on_lost = topic, asked, on_lost
+        self._query = query | {"stats": asked.for_api()}
         self._lock = threading.Lock()
-        self._groups: dict[tuple[Any, ...], dict[str, Any]] = {}
-        self._chars = 0
+        self._merge = RowMerge(bool(asked.by) + len(asked.group_by), [kind for kind, _ in asked.results()], max_groups)
         self._uncompared = 0
         self._example: dict[str, str] = {}
-        self._zone = _zone_of(query["stats"]["zone"] or "UTC")
+        self._zone = _zone_of(asked.zone or "UTC")
 
     def read(self, max_parallel: int | None) -> Stats:
-        if not (self._query["stats"]["by"] or self._query["stats"]["group_by"]):
-            self._merge({"group": [], "count": 0, "numbers": []})
         first = self._add(self._pages.fetch(self._query, False) or {})
         token = first.get("next_page_token")
         width = min(first.get("max_parallel", 1), max_parallel or first.get("max_parallel", 1))
@@ -102,13 +150,10 @@ class StatsRead:
                 " A sum takes only numbers, and a record counts only if it meets the conditions."
                 " To see such values, group by that field, or ask for its last value."
             )
-        groups = [self._group(self._groups[key]) for key in sorted(self._groups, key=self._order)]
-        counted = [group for group in groups if group.count]
-        for part in ("names", "numbers", "last") if counted else ():
-            for field in getattr(counted[0], part):
-                if all(getattr(group, part)[field] is None for group in counted):
-                    warn(f"In {self._topic}, no group has a value for the field {field}.")
-        return Stats(groups, self._uncompared, held_back_of(first))
+        groups = self._groups()
+        for field in _empty_fields([group for group in groups if group.count]):
+            warn(f"In {self._topic}, no group has a value for the field {field}.")
+        return Stats(groups, self._uncompared, held_back_of(first), self._asked.digits)
 
     def _read_splits(self, tokens: list[str], width: int) -> None:
         from concurrent.futures import ThreadPoolExecutor, as_completed
@@ -140,50 +185,46 @@ class StatsRead:
                     if self._on_lost is None:
                         raise lost
                     self._on_lost(lost)
-            for part in page["groups"]:
-                self._merge(part)
+            self._merge.add(page["rows"])
         return page
 
-    def _merge(self, part: dict[str, Any]) -> None:
-        key = (part.get("time"), *part["group"])
-        if key not in self._groups:
-            self._groups[key] = {"key": key, "count": 0, "numbers": {}, "last": ((), [])}
-            self._chars += _chars_of(part["group"])
-        group = self._groups[key]
-        group["count"] += part["count"]
-        for index, more in enumerate(part["numbers"]):
-            if more["count"]:
-                total, least, most = (self._exact.create_decimal(more[name]) for name in ("sum", "min", "max"))
-                count, before, low, high = group["numbers"].get(index, (0, 0, least, most))
-                total = self._exact.add(before, total)
-                group["numbers"][index] = (count + more["count"], total, min(low, least), max(high, most))
-        if last := part.get("last"):
-            place = (last["timestamp"], last["partition_id"], last["offset"])
-            if place > group["last"][0]:
-                self._chars += _chars_of(last["values"]) - _chars_of(group["last"][1])
-                group["last"] = (place, last["values"])
-        if len(self._groups) > self._max_groups:
-            raise _too_many(f"{self._max_groups} groups")
-        if self._chars > (limit := _CHARS_PER_GROUP * self._max_groups):
-            raise _too_many(f"{limit} characters in the names and last values of the groups")
+    def _groups(self) -> list[Group]:
+        from ._merge import percentiles_of, sum_and_average
 
-    def _order(self, key: tuple[Any, ...]) -> list[tuple[Any, ...]]:
-        """Numbers go by their size, then come texts, and last the missing name."""
-        return [(key[0] is None, key[0] or 0)] + [
-            (2,) if name is None else (0, self._exact.create_decimal(name), name) if _is_number(name) else (1, name)
-            for name in key[1:]
+        asked = self._asked
+        column = {result: index for index, result in enumerate(asked.results(), 1)}
+        start_of = cache(self._start_of)
+
+        def numbers(cells: list[Any], field: str) -> Numbers | None:
+            first = column["numbers", field]
+            count, total, least, most = cells[first : first + 4]
+            if not count:
+                return None
+            total, average = sum_and_average(total, count)
+            return Numbers(count, total, least, most, average)
+
+        def last(cells: list[Any], field: str) -> Any:
+            cell = cells[column["last", field]]
+            return json.loads(cell[3]) if cell else None
+
+        def percentiles(cells: list[Any], field: str) -> dict[float, Decimal] | None:
+            tally = cells[column["tally", field]]
+            return percentiles_of(tally, asked.percentiles[field]) if tally else None
+
+        return [
+            Group(
+                start_of(key[0]) if asked.by else None,
+                dict(zip(asked.group_by, key[1:] if asked.by else key, strict=True)),
+                cells[0],
+                {field: numbers(cells, field) for field in asked.numbers},
+                {field: last(cells, field) for field in asked.last},
+                {field: percentiles(cells, field) for field in asked.percentiles},
+                {field: len(cells[column["distinct", field]] or ()) for field in asked.distinct},
+            )
+            for key, cells in self._merge.sorted_groups()
         ]
 
-    def _group(self, merged: dict[str, Any]) -> Group:
-        question, (time, *names) = self._query["stats"], merged["key"]
-        numbers: dict[str, Numbers | None] = dict.fromkeys(question["numbers"])
-        for index, (count, total, least, most) in merged["numbers"].items():
-            # The zeros at the end of a sum would depend on the pages.
-            plain = self._exact.add(self._exact.normalize(total), 0)
-            numbers[question["numbers"][index]] = Numbers(count, plain, least, most, self._rounded.divide(plain, count))
-        last = dict.fromkeys(question["last"]) | dict(
-            zip(question["last"], map(json.loads, merged["last"][1]), strict=False)
-        )
+    def _start_of(self, time: int | None) -> datetime | None:
         try:
             start = None if time is None else (_EPOCH + timedelta(milliseconds=time)).astimezone(self._zone)
         except OverflowError:
@@ -194,11 +235,22 @@ class StatsRead:
         if start and start.fold:
             # Within one zone, Python takes both passes of a repeated hour as equal.
             start = start.astimezone(timezone(start.utcoffset() or timedelta()))
-        return Group(start, dict(zip(question["group_by"], names, strict=True)), merged["count"], numbers, last)
+        return start
+
+
+def _empty_fields(groups: list[Group]) -> list[str]:
+    """Returns the fields for which none of the groups has a value."""
+    empty = [
+        field
+        for part in ("names", *_KINDS)
+        for field in (getattr(groups[0], part) if groups else ())
+        if all(getattr(group, part)[field] == (0 if part == "distinct" else None) for group in groups)
+    ]
+    return list(dict.fromkeys(empty))
 
 
 def local_range(start: object, end: object) -> dict[str, str]:
-    """Returns the ends that name no zone. The API reads them in the zone of the question."""
+    """Returns the ends that name no zone. The API reads them in the time zone of the query."""
     texts = {name: str(time).strip() for name, time in (("from", start), ("to", end)) if isinstance(time, str | date)}
     return {name: text for name, text in texts.items() if re.fullmatch(_LOCAL_TIME, text)}
 
@@ -220,17 +272,3 @@ def _zone_of(name: str) -> tzinfo:
         f"The zone {name!r} is not known. Give a name such as Europe/Berlin, or an offset such as -05:00."
         " On Windows, Python needs the package tzdata for names."
     )
-
-
-def _chars_of(texts: list[str | None]) -> int:
-    return sum(len(text) for text in texts if text)
-
-
-def _too_many(excess: str) -> TidemarkError:
-    return TidemarkError(
-        f"There are more than {excess}. Ask for a larger unit of time, fewer fields or fewer records, or raise max_groups."
-    )
-
-
-def _is_number(name: str) -> bool:
-    return re.fullmatch(_NUMBER, name) is not None

@@ -12,7 +12,7 @@ import { chartOf } from './lines.js';
 import { rangePages } from './reader.js';
 import { sample } from './sample.js';
 import { addUncompared, MARKS } from './search.js';
-import { merged, resultOf } from './totals.js';
+import { resultOf, resultsFor, RowMerge } from './totals.js';
 
 /**
  * @import {Part, Scene} from './scene.js'
@@ -21,6 +21,7 @@ import { merged, resultOf } from './totals.js';
  */
 
 const MAX_GROUPS = 100_000;
+const MAX_ENTRIES = 10 * MAX_GROUPS;
 const ROWS = 20;
 const LINES = 6;
 
@@ -28,14 +29,20 @@ const LINES = 6;
 const MAX_REQUESTS = 5;
 
 /** @type {Record<string, string>} */
-const RESULTS = { count: 'Count', sum: 'Sum of', avg: 'Average of', min: 'Minimum of', max: 'Maximum of', last: 'Last value of' };
+const RESULTS = {
+  count: 'Count', sum: 'Sum of', avg: 'Average of', min: 'Minimum of', max: 'Maximum of', last: 'Last value of',
+  p50: 'Median of', p90: 'p90 of', p95: 'p95 of', p99: 'p99 of', distinct: 'Distinct values of',
+};
 
 /** @type {(time: number) => string} */
 const clock = (time) => moment(time) + offsetNearChange(time);
 
 /** @type {Record<string, {unitMs: number, label: (time: number) => string}>} */
 const UNITS = {
+  '10s': { unitMs: 1e4, label: clock },
   minute: { unitMs: 6e4, label: clock },
+  '5m': { unitMs: 3e5, label: clock },
+  '15m': { unitMs: 9e5, label: clock },
   hour: { unitMs: 36e5, label: clock },
   day: { unitMs: 864e5, label: day },
   week: { unitMs: 7 * 864e5, label: day },
@@ -81,30 +88,27 @@ export function statsPanel(topic, go) {
   }
 
   /** @type {(scene: Scene, signal: AbortSignal) => Promise<void>} */
-  async function ask({ view, range, reading }, signal) {
-    const { stats = 'count', of, by } = view;
-    const question = { by, zone: by && ZONE, group_by: groupFields(view), [stats === 'last' ? 'last' : 'numbers']: stats === 'count' ? [] : [of] };
-    const outer = `${pathOf(of ?? '').split('.', 2).join('.')}.`;
-    const picksInside = [...groupFields(view).map(pathOf), ...reading.conditions.map(({ path }) => path)].some((path) => `${path}.`.startsWith(outer));
-    /** @type {Map<string, Group>} */
-    const groups = new Map();
+  async function ask({ view, range }, signal) {
+    const { stats = 'count', of = '', by } = view;
+    const query = { by, zone: by && ZONE, group_by: groupFields(view), results: resultsFor(stats, of) };
+    const merge = new RowMerge(query);
     let [requests, missing, withoutNumber, isHeldBack] = [0, 0, 0, false];
     let uncompared;
-    for await (const page of rangePages(topic, { ...range, isolation_level: 'read_committed', decimal_mark: view.decimal_mark, stats: question }, signal, undefined)) {
+    for await (const page of rangePages(topic, { ...range, isolation_level: 'read_committed', decimal_mark: view.decimal_mark, stats: query }, signal, undefined)) {
       signal.throwIfAborted();
-      for (const part of page.groups) {
-        const key = JSON.stringify([part.time, part.group]);
-        groups.set(key, merged(groups.get(key), part));
+      merge.add(page.rows);
+      if (merge.entries > MAX_ENTRIES) {
+        throw new Error(`There are more than ${number(MAX_ENTRIES)} different values. Choose fewer records, or round percentiles with tidemark stats --digits 3.`);
       }
-      if (groups.size > MAX_GROUPS) {
+      if (merge.groups.size > MAX_GROUPS) {
         throw new Error(`There are more than ${number(MAX_GROUPS)} groups. Choose a larger unit of time, another field or fewer records.`);
       }
       uncompared = addUncompared(uncompared, page.uncompared);
       missing += [...page.lost ?? [], ...page.too_large ?? []].reduce((sum, each) => sum + each.to_offset - each.from_offset, 0);
       isHeldBack ||= page.held_back?.some((/** @type {any} */ held) => held.may_be_in_range);
-      const all = [...groups.values()];
+      const all = [...merge.groups.values()];
       const records = all.reduce((sum, group) => sum + group.count, 0);
-      withoutNumber += page.without_number?.[0] ?? 0;
+      withoutNumber += Object.values(page.without_number)[0] ?? 0;
       const counted = `${count(records, 'committed record')} in ${count(all.length, 'group')}`;
       const problems = [
         page.next_page_token && `Incomplete: ${counted} so far. `,
@@ -113,8 +117,6 @@ export function statsPanel(topic, go) {
         uncompared && `${count(uncompared.count, 'record')} with a value that could not be added or compared, such as ${quoted(uncompared.example.value)} in ${nameOf(uncompared.example.field)}. `
           + 'To see such values, group by that field, or choose its last value. ',
         withoutNumber > 0 && withoutNumber < records && `${number(withoutNumber)} of ${number(records)} records ${withoutNumber === 1 ? 'has' : 'have'} no number in ${of}. `,
-        picksInside && all.reduce((sum, group) => sum + (group.numbers[0]?.count ?? 0), withoutNumber) > records
-          && `The results have all elements of ${of}, because conditions and groups take whole records. For results by element, write each as a record of its own. `,
       ].filter(Boolean).join('');
       const hints = page.next_page_token || !records ? '' : await emptyFields(all, view, () => sample(topic, { from: range.from, to: range.to, partition: range.partition }, signal));
       signal.throwIfAborted();
@@ -183,8 +185,8 @@ export function statsPanel(topic, go) {
  */
 async function emptyFields(groups, view, look) {
   const { stats = 'count', of = '' } = view;
-  const empty = [...groupFields(view).filter((_, i) => groups.every(({ group }) => group[i] === null)),
-    ...groups.every((group) => resultOf(group, stats) === undefined) ? [of] : []];
+  const empty = [...groupFields(view).filter((_, i) => groups.every(({ names }) => names[i] === null)),
+    ...groups.every((group) => resultOf(group, stats, of) === (stats === 'distinct' ? '0' : undefined)) ? [of] : []];
   // Without a sample, the answer is still right.
   const found = empty.length ? await look().catch(() => undefined) : undefined;
   return empty.map((name) => `No group has a value for the field ${name}.${found ? didYouMean(pathOf(name), found.fields) : ''} `).join('');
@@ -196,17 +198,17 @@ async function emptyFields(groups, view, look) {
  * @type {(groups: Group[], view: View, fileName: string) => unknown[]}
  */
 function answerOf(groups, view, fileName) {
-  const { stats = 'count', group_by: groupBy, by } = view;
+  const { stats = 'count', of = '', group_by: groupBy, by } = view;
   const unit = by ? UNITS[by] : undefined;
   const rows = groups.map((group) => {
-    const text = resultOf(group, stats);
+    const text = resultOf(group, stats, of);
     return { ...group, text, value: /^-?\d+(\.\d+)?(e[-+]?\d+)?$/i.test(text ?? '') ? Number(text) : NaN };
   }).sort((a, b) => (a.time ?? -1) - (b.time ?? -1) || Number(isNaN(a.value)) - Number(isNaN(b.value)) || b.value - a.value
-    || String(a.group).localeCompare(String(b.group)));
+    || String(a.names).localeCompare(String(b.names)));
 
-  /** @type {Map<string, {names: Group['group'], size: number, points: Array<[number, number]>}>} */
+  /** @type {Map<string, {names: Group['names'], size: number, points: Array<[number, number]>}>} */
   const lines = new Map();
-  for (const { time, group: names, count: size, value } of rows) {
+  for (const { time, names, count: size, value } of rows) {
     if (time !== undefined && Number.isFinite(value)) {
       const line = lines.get(JSON.stringify(names)) ?? { names, size: 0, points: [] };
       lines.set(JSON.stringify(names), line);
@@ -218,13 +220,13 @@ function answerOf(groups, view, fileName) {
 
   const columns = [unit && 'Time', ...groupFields(view), stats !== 'count' && numeric(titleOf(view)), numeric('Records')];
   const csv = () => [['Time', ...groupFields(view), titleOf(view), 'Records'],
-    ...rows.map((row) => [localTime(row.time ?? -1), ...row.group, row.text, row.count])]
+    ...rows.map((row) => [localTime(row.time ?? -1), ...row.names, row.text, row.count])]
     .map((cells) => `${cells.filter((_, i) => columns[i]).map((cell) => csvCell(String(cell ?? ''))).join(',')}\n`);
   const list = h('div');
   /** @type {(shown: number) => void} */
   const show = (shown) => redraw(list,
     h('div', { class: 'scroller' }, table(columns.filter(Boolean), rows.slice(0, shown).map((row) =>
-      [row.time === undefined ? shownName(null) : unit?.label(row.time), ...row.group.map(shownName), row.text, number(row.count)].filter((_, i) => columns[i])), 'figures')),
+      [row.time === undefined ? shownName(null) : unit?.label(row.time), ...row.names.map(shownName), row.text, number(row.count)].filter((_, i) => columns[i])), 'figures')),
     h('p', {}, rows.length > shown && button(`More rows (${number(rows.length - shown)})`, () => show(5 * shown), undefined), ' ',
       button('Export these rows as CSV', () => save(new File(csv(), fileName, { type: 'text/csv' })), undefined)));
   show(ROWS);

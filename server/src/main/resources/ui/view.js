@@ -91,10 +91,10 @@ const PARAMETERS = {
   live: FLAG,
   order: oneOf('newest', 'time'),
   fields: TEXT,
-  stats: oneOf('count', 'sum', 'avg', 'min', 'max', 'last'),
+  stats: oneOf('count', 'sum', 'avg', 'min', 'max', 'last', 'p50', 'p90', 'p95', 'p99', 'distinct'),
   of: TEXT,
   group_by: TEXT,
-  by: oneOf('minute', 'hour', 'day', 'week', 'month', 'year'),
+  by: oneOf('10s', 'minute', '5m', '15m', 'hour', 'day', 'week', 'month', 'year'),
   open: { read: (text) => (/^\d{1,9}:\d{1,15}(,\d{1,9}:\d{1,15})*$/.test(text) ? text.split(',') : undefined), write: String },
 };
 

@@ -57,8 +57,6 @@ import io.tidemark.transaction.EndTransactionResult;
 import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionDescription;
 import java.nio.ByteBuffer;
-import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -283,16 +281,6 @@ public final class TestProcess {
             RequestDeadline deadline,
             LongConsumer searched) {
         return log.ranges().histogram(query, buckets, pageToken, deadline, searched);
-    }
-
-    public ResultOrError<Histogram> histogram(
-            RangeQuery query,
-            ChronoUnit unit,
-            ZoneId zone,
-            Optional<String> pageToken,
-            RequestDeadline deadline,
-            LongConsumer searched) {
-        return log.ranges().histogram(query, unit, zone, pageToken, deadline, searched);
     }
 
     public List<ResultOrError<PartitionOffsetsAndSize>> status(List<TopicPartition> asked) {

@@ -4,20 +4,22 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.BucketParser;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.range.Histogram;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.SplitPlan;
+import io.tidemark.range.TimeBuckets;
 import io.tidemark.range.TimeRangeService;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -42,18 +44,21 @@ final class HistogramRoutes {
 
     private ApiReply histogram(ApiRequest request) {
         QueryParameters parameters = RangeParameters.filled(request.query());
+        Optional<ZoneId> zone = parameters.text("zone").map(name -> RangeParameters.zone(parameters, name));
+        Optional<TimeBuckets> by = parameters
+                .text("by")
+                .map(text -> BucketParser.parse(text, zone.orElse(RangeParameters.UTC))
+                        .orElseThrow(() -> parameters.invalid(
+                                "by", "is \"" + ErrorTextShortener.text(text) + "\": give " + BucketParser.EXPECTED)));
         return RangeParameters.atLevel(
-                request, parameters, Optional.empty(), selection -> histogram(request, parameters, selection));
+                request, parameters, zone, selection -> histogram(request, parameters, selection, by));
     }
 
-    private ApiReply histogram(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
+    private ApiReply histogram(
+            ApiRequest request, QueryParameters parameters, RangeSelection selection, Optional<TimeBuckets> by) {
         long buckets = parameters.number("buckets", 1, Histogram.MAX_BUCKETS).orElse(DEFAULT_BUCKETS);
-        Optional<ChronoUnit> unit = parameters.choice("by", RangeParameters.UNITS);
-        if (unit.isPresent() && parameters.text("buckets").isPresent()) {
+        if (by.isPresent() && parameters.text("buckets").isPresent()) {
             throw parameters.invalid("by", "decides the number of buckets: leave out buckets");
-        }
-        if (unit.isEmpty() && parameters.text("zone").isPresent()) {
-            throw parameters.invalid("zone", "needs a unit, such as by=day");
         }
         RangeQuery query =
                 RangeParameters.query(parameters, selection, RangeQuery.Order.PARTITION, /* follows= */ false, schemas);
@@ -61,8 +66,8 @@ final class HistogramRoutes {
         Optional<SplitPlan.Limits> splits = RangeParameters.splitLimits(request, parameters);
         if (splits.isPresent()) {
             SplitPlan plan = HttpErrorConverter.valueOf(
-                    unit.isPresent()
-                            ? ranges.plan(query, unit.get(), zone(parameters), pageToken, splits.get())
+                    by.isPresent()
+                            ? ranges.plan(query, by.get(), pageToken, splits.get())
                             : ranges.plan(query, (int) buckets, pageToken, splits.get()));
             return ApiReply.json(
                     200,
@@ -76,8 +81,8 @@ final class HistogramRoutes {
         RequestDeadline deadline = request.invocation().deadline();
         LongConsumer searched = request.invocation().beginSearch();
         Histogram histogram = HttpErrorConverter.valueOf(
-                unit.isPresent()
-                        ? ranges.histogram(query, unit.get(), zone(parameters), pageToken, deadline, searched)
+                by.isPresent()
+                        ? ranges.histogram(query, by.get(), pageToken, deadline, searched)
                         : ranges.histogram(query, (int) buckets, pageToken, deadline, searched));
         return ApiReply.json(200, json(request, histogram));
     }
@@ -105,9 +110,5 @@ final class HistogramRoutes {
                         .put("at_least", bucket.atLeast())
                         .put("at_most", bucket.atMost()));
         return json;
-    }
-
-    private static ZoneId zone(QueryParameters parameters) {
-        return RangeParameters.zone(parameters, parameters.text("zone").orElse("UTC"));
     }
 }

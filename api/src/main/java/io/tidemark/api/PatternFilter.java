@@ -77,7 +77,7 @@ final class PatternFilter implements RecordFilter {
                 .orElse(DecimalMark.UNNAMED);
     }
 
-    private static ArrayNode patterns(QueryParameters parameters) {
+    static ArrayNode patterns(QueryParameters parameters) {
         String text = parameters.formText("filters").orElse("[]");
         if (StrictJsonMapper.isJson(text, 0) && StrictJsonMapper.read(text) instanceof ArrayNode list) {
             return list;

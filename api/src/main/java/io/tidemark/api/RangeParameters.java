@@ -17,7 +17,6 @@ import io.tidemark.topic.ZoneNames;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,13 +28,8 @@ final class RangeParameters {
     /** The search of each partition keeps a copy of a text whose letter case is ignored. */
     private static final int MAX_CASELESS_BYTES = 1_000;
 
-    static final Map<String, ChronoUnit> UNITS = Map.of(
-            "minute", ChronoUnit.MINUTES,
-            "hour", ChronoUnit.HOURS,
-            "day", ChronoUnit.DAYS,
-            "week", ChronoUnit.WEEKS,
-            "month", ChronoUnit.MONTHS,
-            "year", ChronoUnit.YEARS);
+    /** The time zone of a request that names none. Page tokens are bound to its id, which is not that of the offset. */
+    static final ZoneId UTC = ZoneId.of("UTC");
 
     private RangeParameters() {}
 

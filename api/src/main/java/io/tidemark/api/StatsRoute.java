@@ -3,14 +3,15 @@ package io.tidemark.api;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.api.json.RecordJson;
 import io.tidemark.api.route.MediaType;
-import io.tidemark.api.search.Summary;
-import io.tidemark.range.CalendarBuckets;
+import io.tidemark.api.stats.GroupAggregation;
+import io.tidemark.api.stats.StatsQuery;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
@@ -20,12 +21,12 @@ import io.tidemark.range.TimeRangeService;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.ZoneId;
-import java.util.List;
 import java.util.Optional;
 
-/** Handles a read with the parameter {@code stats}, whose pages have groups in place of records. */
+/** Handles a read with the parameter {@code stats}, whose pages have rows of groups in place of records. */
 final class StatsRoute {
-    private static final int MAX_GROUPS_BYTES = 4 << 20;
+    private static final int MAX_ROWS_BYTES =
+            HttpLimits.MAX_CARRIED_BYTES - RangePageJson.MAX_PROGRESS_BYTES - RangePageJson.MAX_HELD_BACK_BYTES;
 
     private final TimeRangeService ranges;
     private final SchemaLookup schemas;
@@ -38,23 +39,26 @@ final class StatsRoute {
     }
 
     ApiReply handle(ApiRequest request, QueryParameters parameters) {
-        Optional<ZoneId> zone = question(parameters).text("zone").map(name -> RangeParameters.zone(parameters, name));
+        JsonFieldReader json = json(parameters);
+        Optional<ZoneId> zone = json.text("zone").map(name -> RangeParameters.zone(parameters, name));
+        StatsQuery stats = StatsQuery.parse(json, zone.orElse(RangeParameters.UTC));
         return RangeParameters.atLevel(
-                request, parameters, zone, selection -> aggregate(request, parameters, selection));
+                request, parameters, zone, selection -> aggregate(request, parameters, selection, stats));
     }
 
-    private ApiReply aggregate(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
+    private ApiReply aggregate(
+            ApiRequest request, QueryParameters parameters, RangeSelection selection, StatsQuery stats) {
         Optional<SplitPlan.Limits> splits = RangeParameters.splitLimits(request, parameters);
         boolean isLimited = splits.isEmpty() && parameters.text("limit").isPresent();
         boolean waits =
                 parameters.flag("follow") || parameters.text("max_wait_ms").isPresent();
         if (request.answerType() != MediaType.JSON || isLimited || waits) {
             throw parameters.invalid(
-                    "stats", "adds up all stored records: accept JSON, and leave out follow, max_wait_ms and limit");
+                    "stats", "aggregates all stored records: accept JSON, and leave out follow, max_wait_ms and limit");
         }
-        try (Summary summary = summary(parameters)) {
+        try (GroupAggregation groups = aggregation(parameters, stats)) {
             RangeQuery query = RangeParameters.query(parameters, selection, RangeQuery.Order.PARTITION, false, schemas)
-                    .into(summary);
+                    .into(groups);
             if (splits.isPresent()) {
                 return splitReplies.plan(request, parameters, query, splits.get());
             }
@@ -66,31 +70,27 @@ final class StatsRoute {
                     parameters.text("page_token"),
                     limits,
                     request.invocation().beginSearch()));
+            groups.checkRecords();
             int maxParallel = splitReplies.offeredWidth(request, page.readBytes());
-            return ApiReply.json(200, json.page(page, false, maxParallel, false, summary::write));
+            return ApiReply.json(200, json.page(page, false, maxParallel, false, groups::write));
         }
     }
 
-    private static JsonFieldReader question(QueryParameters parameters) {
-        String json = parameters.formText("stats").orElse("{}");
+    private static JsonFieldReader json(QueryParameters parameters) {
+        String json = parameters.formText("stats").orElseThrow();
         if (!StrictJsonMapper.isJson(json, 0)) {
-            throw parameters.invalid("stats", "is not JSON: give an object such as {\"numbers\":[\"temp\"]}");
+            throw parameters.invalid("stats", "is not JSON: give an object such as {\"results\":[{\"sum\":\"ms\"}]}");
         }
-        return JsonFieldReader.of(
-                "stats", StrictJsonMapper.read(json), List.of("by", "zone", "group_by", "numbers", "last"));
+        return JsonFieldReader.of("stats", StrictJsonMapper.read(json), StatsQuery.FIELDS);
     }
 
-    private Summary summary(QueryParameters parameters) {
-        JsonFieldReader stats = question(parameters);
-        ZoneId zone = RangeParameters.zone(parameters, stats.text("zone").orElse("UTC"));
-        Optional<CalendarBuckets> units =
-                stats.choice("by", RangeParameters.UNITS).map(unit -> new CalendarBuckets(unit, zone));
+    private GroupAggregation aggregation(QueryParameters parameters, StatsQuery stats) {
         long maxBytes = Math.min(
-                MAX_GROUPS_BYTES,
+                MAX_ROWS_BYTES,
                 parameters.number("max_bytes", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE));
-        return new Summary(
+        return new GroupAggregation(
                 stats,
-                units,
+                PatternFilter.patterns(parameters),
                 PatternFilter.mark(parameters),
                 PatternFilter.formats(parameters),
                 maxBytes,

@@ -114,11 +114,11 @@ final class UsageErrors {
         Class<?> type = argument.auxiliaryTypes()[0];
         Optional<String> expected = argument.converters().length == 0 ? expected(type, value) : Optional.empty();
         boolean hasGroups = name.equals("--by") && argument.command().findOption("--group-by") != null;
-        return expected.map(text -> name + " " + value + " " + text)
-                .map(text -> hasGroups && !text.endsWith("?") ? text + ". For a field, use --group-by" : text)
+        String message = expected.map(text -> name + " " + value + " " + text)
                 .orElseGet(() -> problem.getCause() instanceof TypeConversionException conversion
                         ? name + " " + conversion.getMessage()
                         : name + " cannot be " + value);
+        return hasGroups && !value.matches("\\d.*") ? message + ". For a field, use --group-by" : message;
     }
 
     /** Says what is wrong with a value of a type that picocli converts itself. */

@@ -7,6 +7,8 @@ public enum ErrorName {
     /** Smaller requests with the same records can succeed. */
     TOO_MANY_RECORDS,
     TOO_LARGE,
+    /** Stats would aggregate over several elements of an array that a condition or a group also names. */
+    AMBIGUOUS_ARRAY,
     /** The key was used for other records. */
     IDEMPOTENCY_KEY_REUSED,
     /** The request is invalid, but its key has stored records, which may be the same. */

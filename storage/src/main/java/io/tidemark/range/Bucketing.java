@@ -1,6 +1,7 @@
 package io.tidemark.range;
 
 import io.tidemark.common.ResultOrError;
+import java.time.Instant;
 import java.util.stream.LongStream;
 
 /** How a histogram divides its time into buckets. */
@@ -16,6 +17,11 @@ interface Bucketing {
 
     /** Returns the buckets between two times, or an error if they are too many. */
     ResultOrError<BucketCounts> divide(long fromMs, long toMs);
+
+    /** Returns the nearest time that a record can have. */
+    static long timestamp(Instant time) {
+        return time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE)) ? Long.MAX_VALUE : Math.max(0, time.toEpochMilli());
+    }
 
     /** Buckets whose widths differ by at most a millisecond. */
     record Equal(int buckets) implements Bucketing {

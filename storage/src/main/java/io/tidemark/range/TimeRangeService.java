@@ -9,9 +9,6 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.Topic;
-import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -100,17 +97,11 @@ public final class TimeRangeService {
      */
     public ResultOrError<Histogram> histogram(
             RangeQuery query,
-            ChronoUnit unit,
-            ZoneId zone,
+            TimeBuckets buckets,
             Optional<String> pageToken,
             RequestDeadline deadline,
             LongConsumer searched) {
-        if (!EnumSet.range(ChronoUnit.MINUTES, ChronoUnit.YEARS).contains(unit) || unit == ChronoUnit.HALF_DAYS) {
-            return ResultOrError.failure(
-                    KafkaError.INVALID_REQUEST,
-                    "A histogram counts by minutes, hours, days, weeks, months or years, not by " + unit + ".");
-        }
-        return count(query, new CalendarBuckets(unit, zone), pageToken, deadline, searched);
+        return count(query, buckets, pageToken, deadline, searched);
     }
 
     private ResultOrError<Histogram> count(
@@ -151,16 +142,16 @@ public final class TimeRangeService {
     /** Cuts what is left of a histogram with buckets of equal width into splits. */
     public ResultOrError<SplitPlan> plan(
             RangeQuery query, int buckets, Optional<String> pageToken, SplitPlan.Limits limits) {
-        return plan(query, new Bucketing.Equal(buckets), pageToken, limits);
+        return planHistogram(query, new Bucketing.Equal(buckets), pageToken, limits);
     }
 
-    /** Cuts what is left of a histogram with units of the calendar into splits. */
+    /** Cuts what is left of a histogram with the buckets of a time zone into splits. */
     public ResultOrError<SplitPlan> plan(
-            RangeQuery query, ChronoUnit unit, ZoneId zone, Optional<String> pageToken, SplitPlan.Limits limits) {
-        return plan(query, new CalendarBuckets(unit, zone), pageToken, limits);
+            RangeQuery query, TimeBuckets buckets, Optional<String> pageToken, SplitPlan.Limits limits) {
+        return planHistogram(query, buckets, pageToken, limits);
     }
 
-    private ResultOrError<SplitPlan> plan(
+    private ResultOrError<SplitPlan> planHistogram(
             RangeQuery query, Bucketing bucketing, Optional<String> pageToken, SplitPlan.Limits limits) {
         return withTopic(query.selection(), Optional.empty(), snapshots -> {
             HistogramCounter pages = new HistogramCounter(

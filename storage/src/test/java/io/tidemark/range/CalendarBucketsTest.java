@@ -88,8 +88,8 @@ class CalendarBucketsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"MINUTES, 60000001, larger unit", "MINUTES, 9223372036854775807, larger unit", "ERAS, 1, not by Eras"})
-    void tooManyBucketsAndOtherUnitsAreRefused(ChronoUnit unit, long toMs, String advice) {
+    @CsvSource({"MINUTES, 60000001, larger unit", "MINUTES, 9223372036854775807, larger unit"})
+    void tooManyBucketsAreRefused(ChronoUnit unit, long toMs, String advice) {
         assertThat(count(TimeRange.between(0, toMs), unit, "UTC", Optional.empty()))
                 .asString()
                 .contains(advice);
@@ -98,7 +98,10 @@ class CalendarBucketsTest {
     private ResultOrError<Histogram> count(TimeRange times, ChronoUnit unit, String zone, Optional<String> token) {
         RangeQuery query =
                 new RangeQuery(log.select(times), Optional.empty(), RangeQuery.Order.PARTITION, /* follows= */ false);
-        return log.reader.histogram(query, unit, ZoneId.of(zone), token, RequestDeadline.NONE, bytes -> {});
+        TimeBuckets buckets = unit.isDateBased()
+                ? new CalendarBuckets(unit, ZoneId.of(zone))
+                : new ClockBuckets(unit.getDuration().toMillis(), ZoneId.of(zone));
+        return log.reader.ranges().histogram(query, buckets, token, RequestDeadline.NONE, bytes -> {});
     }
 
     private static long millis(String time) {

@@ -191,7 +191,7 @@ abstract class LogSearchTest {
 
         for (HttpAnswer answer : List.of(
                 read("'where':'amount>100'"),
-                read("'stats':{'numbers':['amount']}"),
+                read("'stats':{'results':[{'sum':'amount'}]}"),
                 api.get(TOPIC + "/histogram?where=amount%3E100"))) {
             assertThat(answer.status()).isEqualTo(400);
             assertThat(answer.text())

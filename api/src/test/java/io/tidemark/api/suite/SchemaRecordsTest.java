@@ -420,7 +420,7 @@ abstract class SchemaRecordsTest {
         append(Optional.of(tagged(0, "000007")), tagged(0, "000007"));
 
         for (String condition : List.of("=1", ">0", "!=2", "=x", "=null")) {
-            for (String more : List.of("", ",'stats':{}", ",'stats':{'numbers':['id']}")) {
+            for (String more : List.of("", ",'stats':{'results':[]}", ",'stats':{'results':[{'sum':'id'}]}")) {
                 JsonNode page = api.post(
                                 RECORDS + ":read", quoted("{'where':'" + part + ".id" + condition + "'" + more + "}"))
                         .json();
@@ -453,7 +453,7 @@ abstract class SchemaRecordsTest {
     void statsNameAMissingSchema() {
         append(Optional.empty(), tagged(7, "02"));
 
-        JsonNode page = api.post(RECORDS + ":read", quoted("{'stats':{'numbers':['id']}}"))
+        JsonNode page = api.post(RECORDS + ":read", quoted("{'stats':{'results':[{'sum':'id'}]}}"))
                 .json();
 
         assertThat(page.at("/uncompared/example/value").asText())

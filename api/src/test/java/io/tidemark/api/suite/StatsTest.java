@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.WorkMemory;
@@ -47,15 +48,16 @@ abstract class StatsTest {
     @Test
     void pageHasTheGroupsOfTheMatchesAndNoRecord() {
         append("{'site':'oslo','d':'a','t':0.1}", "{'site':'oslo','d':'a','t':0.2}", "{'site':'rome','d':'a','t':9}");
-        String stats = "{'by':'hour','group_by':['d'],'numbers':['t','none'],'last':['t']}";
+        String stats = """
+            {'by':'hour','group_by':['d'],'results':[{'numbers':'t'},{'sum':'t'},{'min':'t'},{'max':'t'},{'last':'t'},\
+            {'numbers':'none'},{'sum':'none'},{'tally':'none'},{'distinct':'none'},{'distinct':'site'}]}\
+            """;
 
         JsonNode page = ask("'where':'site=oslo','stats':" + stats);
 
         assertThat(page.path("data")).isEmpty();
-        assertThat(page.path("groups")).hasToString(json("""
-            [{'time':0,'group':['a'],'count':2,'numbers':[{'count':2,'sum':'0.3','min':'0.1','max':'0.2'},{'count':0}],\
-            'last':{'timestamp':1000,'partition_id':0,'offset':1,'values':['0.2']}}]\
-            """));
+        assertThat(page.path("rows"))
+                .hasToString(json("[[0,'a',2,2,'0.3','0.1','0.2',[1000,0,1,'0.2'],0,null,[],[],['oslo']]]"));
         assertThat(api.get(TOPIC + "/records?where=site=oslo&stats=" + URLEncoder.encode(json(stats), UTF_8))
                         .json())
                 .isEqualTo(page);
@@ -91,11 +93,12 @@ abstract class StatsTest {
     void fieldGivesANameAndNumbers(String value, String name, String sum, int uncompared) {
         append(value);
 
-        JsonNode page = ask("'stats':{'group_by':['a.n'],'numbers':['a.n']}");
+        JsonNode names = ask("'stats':{'group_by':['a.n'],'results':[]}");
+        JsonNode page = ask("'stats':{'results':[{'sum':'a.n'}]}");
 
-        assertThat(page.at("/groups/0/group/0").textValue()).isEqualTo(name == null ? null : json(name));
-        assertThat(page.at("/groups/0/count").asInt()).isOne();
-        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo(sum);
+        assertThat(names.at("/rows/0/0").textValue()).isEqualTo(name == null ? null : json(name));
+        assertThat(page.at("/rows/0/0").asInt()).isOne();
+        assertThat(page.at("/rows/0/1").asText("")).isEqualTo(sum);
         assertThat(page.at("/uncompared/count").asInt()).isEqualTo(uncompared);
     }
 
@@ -103,12 +106,9 @@ abstract class StatsTest {
     void spellingsOfANumberAreOneGroupAndRepeatedFieldsAreEachAnswered() {
         append("{'id':7}", "{'id':7.0}", "{'id':'7'}");
 
-        assertThat(ask("'stats':{'group_by':['id','value.id'],'numbers':['id','id']}")
-                        .path("groups"))
-                .hasToString(json("""
-                    [{'group':['7','7'],'count':3,'numbers':[{'count':3,'sum':'21','min':'7','max':'7'},\
-                    {'count':3,'sum':'21','min':'7','max':'7'}]}]\
-                    """));
+        assertThat(ask("'stats':{'group_by':['id','value.id'],'results':[{'sum':'id'},{'sum':'id'}]}")
+                        .path("rows"))
+                .hasToString(json("[['7','7',3,'21','21']]"));
     }
 
     @Test
@@ -119,14 +119,17 @@ abstract class StatsTest {
         append(Stream.of(latin1, unknownSchema)
                 .map(value -> new NewRecord(1, Optional.empty(), Optional.of(value), List.of())));
 
-        JsonNode page = ask("'stats':{'numbers':['n']}");
+        JsonNode page = ask("'stats':{'results':[{'sum':'n'}]}");
 
-        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo("5");
+        assertThat(page.at("/rows/0/1").asText()).isEqualTo("5");
         assertThat(page.at("/uncompared/count").asInt()).isEqualTo(3);
         assertThat(page.at("/uncompared/example/value").asText()).isEqualTo(json("{'n':7,"));
-        assertThat(ask("'stats':{'group_by':['n']}").at("/uncompared/count").asInt())
+        assertThat(ask("'stats':{'group_by':['n'],'results':[]}")
+                        .at("/uncompared/count")
+                        .asInt())
                 .isEqualTo(3);
-        assertThat(ask("'stats':{'group_by':['value']}").has("uncompared")).isFalse();
+        assertThat(ask("'stats':{'group_by':['value'],'results':[]}").has("uncompared"))
+                .isFalse();
     }
 
     @Test
@@ -139,12 +142,12 @@ abstract class StatsTest {
         Bytes cutOff = Bytes.wrap(new byte[] {0, 0, 0, 0, 1, -1});
         append(Stream.of(new NewRecord(1, Optional.of(cutOff), Optional.of(cutOff), List.of())));
 
-        JsonNode page = ask("'stats':{'numbers':['n']}");
+        JsonNode page = ask("'stats':{'results':[{'sum':'n'}]}");
 
-        assertThat(page.path("groups").findValuesAsText("count")).containsExactly("1", "1");
+        assertThat(page.path("rows")).hasToString(json("[[1,'5']]"));
         assertThat(page.path("too_large").findValuesAsText("from_offset")).containsExactly("1");
         assertThat(page.at("/uncompared/example/value").asText()).startsWith("(cannot be decoded: ");
-        assertThat(ask("'stats':{'group_by':['key']}").toString()).contains("base64:AAAAAAH/");
+        assertThat(ask("'stats':{'group_by':['key'],'results':[]}").toString()).contains("base64:AAAAAAH/");
     }
 
     @Test
@@ -155,8 +158,8 @@ abstract class StatsTest {
                 "{'g':[\n" + " ".repeat(1_000) + "'ü',70e-1,{'a':null,'b':NaN}]}",
                 "{'g':'ü','g':7.00,'g':{'a':null, 'b':NaN}}");
 
-        assertThat(ask("'stats':{'group_by':['g']}").path("groups").valueStream())
-                .map(group -> group.at("/group/0").asText() + " " + group.path("count"))
+        assertThat(ask("'stats':{'group_by':['g'],'results':[]}").path("rows").valueStream())
+                .map(group -> group.path(0).asText() + " " + group.path(1))
                 .containsExactly(json("['ü',7,{'a':null,'b':'NaN'}] 4"));
     }
 
@@ -164,27 +167,28 @@ abstract class StatsTest {
     void headerInQuotesMeansWhatItMeansInACondition() {
         append(Stream.of(new NewRecord(1, Optional.empty(), Optional.empty(), List.of(header("n", json("'12'"))))));
 
-        JsonNode page = ask("'where':'headers.n=12','stats':{'group_by':['headers.n'],'numbers':['headers.n']}");
+        JsonNode page =
+                ask("'where':'headers.n=12','stats':{'group_by':['headers.n'],'results':[{'sum':'headers.n'}]}");
 
-        assertThat(page.at("/groups/0/group/0").asText()).isEqualTo("12");
-        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo("12");
+        assertThat(page.path("rows")).hasToString(json("[['12',1,'12']]"));
     }
 
     @Test
     void recordWhoseNumbersNeedTooMuchTimeIsTooLarge() {
         append("{'a':[" + "1e400,1e-400,".repeat(30_000) + "1]}", "{'a':[" + "1,".repeat(99_999) + "1]}");
 
-        JsonNode page = ask("'stats':{'numbers':[" + "'a',".repeat(9) + "'a']}");
+        JsonNode page = ask("'stats':{'results':[{'sum':'a'}]}");
 
         assertThat(page.path("too_large").findValuesAsText("from_offset")).containsExactly("0");
-        assertThat(page.at("/groups/0/numbers/9/sum").asText()).isEqualTo("100000");
+        assertThat(page.at("/rows/0/1").asText()).isEqualTo("100000");
     }
 
     @Test
     void lastValuesOfPlainTextFillTheirPage() {
         append(IntStream.range(0, 3_000).mapToObj(i -> record(i, "k" + i, "{'t':'" + "x".repeat(300) + "'}")));
 
-        assertThat(pages("'stats':{'group_by':['key'],'last':['value']}")).hasSize(1);
+        assertThat(pages("'stats':{'group_by':['key'],'results':[{'last':'value'}]}"))
+                .hasSize(1);
     }
 
     @ParameterizedTest
@@ -192,10 +196,10 @@ abstract class StatsTest {
     void groupsStayWithinMaxBytesAlsoIfAFunctionEscapesThem(String character) {
         append(IntStream.range(0, 400).mapToObj(i -> record(i, "k", "{'g':'" + i + character.repeat(200) + "'}")));
 
-        String page = send("'max_bytes':100000,'stats':{'group_by':['g'],'last':['g']}")
+        String page = send("'max_bytes':100000,'stats':{'group_by':['g'],'results':[{'last':'g'}]}")
                 .text();
 
-        assertThat(TextNode.valueOf(page).toString().getBytes(UTF_8).length).isBetween(45_000, 106_000);
+        assertThat(TextNode.valueOf(page).toString().getBytes(UTF_8).length).isBetween(45_000, 101_000);
     }
 
     @Test
@@ -204,13 +208,15 @@ abstract class StatsTest {
         append(Stream.of(Bytes.utf8("1.10"), Bytes.utf8("\"tea\""), Bytes.wrap(new byte[] {0, 42}))
                 .map(key -> new NewRecord(1, Optional.of(key), Optional.of(Bytes.utf8("21.5")), headers)));
 
-        JsonNode groups = ask("'stats':{'group_by':['key','headers.a.b'],'numbers':['value','headers.n']}")
-                .path("groups");
+        JsonNode groups =
+                ask("'stats':{'group_by':['key','headers.a.b'],'results':[{'sum':'value'},{'sum':'headers.n'}]}")
+                        .path("rows");
 
-        assertThat(groups.findValues("group").stream().map(JsonNode::toString))
+        assertThat(groups.valueStream().map(JsonNode::toString))
                 .containsExactlyInAnyOrder(
-                        json("['1.10','web']"), json("['tea','web']"), json("['base64:ACo=','web']"));
-        assertThat(groups.path(0).findValuesAsText("sum")).containsExactly("21.5", "3");
+                        json("['1.10','web',1,'21.5','3']"),
+                        json("['tea','web',1,'21.5','3']"),
+                        json("['base64:ACo=','web',1,'21.5','3']"));
     }
 
     @ParameterizedTest
@@ -221,9 +227,9 @@ abstract class StatsTest {
     void numberWithACommaIsReadByItsMark(String mark, String sum) {
         append("{'n':'n/a'}", "{'n':['£1','1,200','£2']}", "{'n':5}");
 
-        JsonNode page = ask("'decimal_mark':" + mark + ",'stats':{'numbers':['n','other']}");
+        JsonNode page = ask("'decimal_mark':" + mark + ",'stats':{'results':[{'sum':'n'},{'sum':'other'}]}");
 
-        assertThat(page.at("/groups/0/numbers/0/sum").asText()).isEqualTo(sum);
+        assertThat(page.at("/rows/0/1").asText()).isEqualTo(sum);
         assertThat(page.at("/uncompared/count").asInt()).isEqualTo(2);
         assertThat(page.at("/uncompared/example/value").asText()).isEqualTo("n/a");
     }
@@ -232,9 +238,9 @@ abstract class StatsTest {
     void recordThatAConditionCannotCompareIsInNoGroup() {
         append("{'n':'n/a'}", "{'n':5}");
 
-        JsonNode page = ask("'where':'n>1','stats':{}");
+        JsonNode page = ask("'where':'n>1','stats':{'results':[]}");
 
-        assertThat(page.at("/groups/0/count").asInt()).isOne();
+        assertThat(page.at("/rows/0/0").asInt()).isOne();
         assertThat(page.at("/uncompared/example/value").asText()).isEqualTo("n/a");
     }
 
@@ -247,11 +253,11 @@ abstract class StatsTest {
                 record(1, "b", "{'t':4}"),
                 new NewRecord(2, Optional.of(Bytes.utf8("b")), Optional.empty(), List.of())));
 
-        JsonNode groups = ask("'stats':{'group_by':['key'],'last':['t']}").path("groups");
+        JsonNode groups =
+                ask("'stats':{'group_by':['key'],'results':[{'last':'t'}]}").path("rows");
 
         assertThat(groups.valueStream()
-                        .map(group -> group.at("/group/0").asText()
-                                + group.at("/last/values/0").asText()))
+                        .map(group -> group.path(0).asText() + group.at("/2/3").asText()))
                 .containsExactlyInAnyOrder(json("a[2.50,'x']"), "bnull");
     }
 
@@ -261,10 +267,11 @@ abstract class StatsTest {
         append(Stream.of("2010-11-07T03:00:00Z", "2010-11-07T02:00:00Z", "2010-11-07T03:00:00Z", "2010-11-07T09:00:00Z")
                 .map(time -> record(Instant.parse(time).toEpochMilli(), "k", "{}")));
 
-        JsonNode groups = ask("'stats':{'by':'day','zone':'America/St_Johns'}").path("groups");
+        JsonNode groups = ask("'stats':{'by':'day','zone':'America/St_Johns','results':[]}")
+                .path("rows");
 
         assertThat(groups.valueStream()
-                        .map(group -> Instant.ofEpochMilli(group.path("time").asLong()) + " " + group.path("count")))
+                        .map(group -> Instant.ofEpochMilli(group.path(0).asLong()) + " " + group.path(1)))
                 .containsExactlyInAnyOrder("2010-11-06T02:30:00Z 1", "2010-11-07T02:30:00Z 3");
     }
 
@@ -272,25 +279,26 @@ abstract class StatsTest {
     void recordThatIsTooLargeIsNamedAndCountsOnlyWithoutFields() {
         append("{'g':'" + "x".repeat(7_000_000) + "'}", "{'g':'" + "x".repeat(1_001) + "'}", "{'g':'a'}");
 
-        JsonNode page = ask("'stats':{'group_by':['g']}");
+        JsonNode page = ask("'stats':{'group_by':['g'],'results':[]}");
 
-        assertThat(page.path("groups").findValuesAsText("count")).containsExactly("1");
+        assertThat(page.path("rows")).hasToString(json("[['a',1]]"));
         assertThat(page.path("too_large").findValuesAsText("from_offset")).containsExactly("0", "1");
         assertThat(page.at("/uncompared/count").asInt()).isEqualTo(2);
-        assertThat(ask("'stats':{}").at("/groups/0/count").asInt()).isEqualTo(3);
-        assertThat(ask("'contains':'a','stats':{}").path("too_large")).hasSize(1);
+        assertThat(ask("'stats':{'results':[]}").at("/rows/0/0").asInt()).isEqualTo(3);
+        assertThat(ask("'contains':'a','stats':{'results':[]}").path("too_large"))
+                .hasSize(1);
     }
 
     @Test
     void pagesThatEndInsideABatchAddEachRecordOnce() {
         append(IntStream.range(0, 40).mapToObj(i -> record(i, "k" + i % 7, "{'n':" + i + "}")));
 
-        List<JsonNode> pages = pages("'max_bytes':600,'stats':{'group_by':['key'],'numbers':['n']}");
+        List<JsonNode> pages = pages("'max_bytes':120,'stats':{'group_by':['key'],'results':[{'sum':'n'}]}");
 
         assertThat(pages).hasSizeGreaterThan(3);
         assertThat(pages.stream()
-                        .flatMap(page -> page.findValues("sum").stream())
-                        .mapToInt(JsonNode::asInt)
+                        .flatMap(page -> page.path("rows").valueStream())
+                        .mapToInt(row -> row.path(2).asInt())
                         .sum())
                 .isEqualTo(40 * 39 / 2);
     }
@@ -301,25 +309,25 @@ abstract class StatsTest {
         append(IntStream.range(0, 800).mapToObj(i -> record(i, "k", "{'g':'" + i + controls + "'}")));
         long usedBytes = WorkMemory.PROCESS.budget().usedBytes();
 
-        List<JsonNode> pages = pages("'stats':{'group_by':['g'],'last':['g']}");
+        List<JsonNode> pages = pages("'stats':{'group_by':['g'],'results':[{'last':'g'}]}");
 
-        assertThat(pages).hasSizeGreaterThan(3).allMatch(page -> page.toString().length() < 4 << 20);
-        assertThat(pages.stream().mapToInt(page -> page.path("groups").size()).sum())
+        assertThat(pages).hasSizeGreaterThan(2).allMatch(page -> carriedBytes(page) < HttpLimits.MAX_CARRIED_BYTES);
+        assertThat(pages.stream().mapToInt(page -> page.path("rows").size()).sum())
                 .isEqualTo(800);
         assertThat(WorkMemory.PROCESS.budget().usedBytes()).isEqualTo(usedBytes);
     }
 
     @Test
     void pageEndsEarlyIfNoMemoryIsSpare() {
-        append(IntStream.range(0, 20_000).mapToObj(i -> record(i, "k" + i, "{}")));
-        String question = "'stats':{'group_by':['key']}";
+        append(IntStream.range(0, 30_000).mapToObj(i -> record(i, "k" + i, "{}")));
+        String question = "'stats':{'group_by':['key'],'results':[]}";
         assertThat(pages(question)).hasSize(1);
         long spare = WorkMemory.PROCESS.spareBytes();
         assertThat(WorkMemory.PROCESS.tryTakeSpare(spare)).isTrue();
         try {
-            assertThat(pages(question).stream().map(page -> page.path("groups").size()))
-                    .hasSize(4)
-                    .allMatch(size -> size < 6_000);
+            assertThat(pages(question).stream().map(page -> page.path("rows").size()))
+                    .hasSize(3)
+                    .allMatch(size -> size < 12_000);
         } finally {
             WorkMemory.PROCESS.releaseSpare(spare);
         }
@@ -328,42 +336,53 @@ abstract class StatsTest {
     @Test
     void recordsThatAreDeletedBetweenPagesAreLost() {
         append("{}", "{}", "{}", "{}");
-        JsonNode token = ask("'max_bytes':1,'stats':{}").path("next_page_token");
+        JsonNode token = ask("'max_bytes':1,'stats':{'results':[]}").path("next_page_token");
         api.post(TOPIC + "/records:delete", json("{'partitions':[{'partition_id':0,'before_offset':3}]}"));
 
-        JsonNode page = ask("'stats':{},'page_token':" + token);
+        JsonNode page = ask("'stats':{'results':[]},'page_token':" + token);
 
         assertThat(page.path("lost")).hasToString(json("[{'partition_id':0,'from_offset':1,'to_offset':3}]"));
-        assertThat(page.at("/groups/0/count").asInt()).isOne();
+        assertThat(page.at("/rows/0/0").asInt()).isOne();
     }
 
     @Test
     void tokenFitsOnlyItsQuestion() {
         append("{}", "{}");
-        JsonNode token = ask("'max_bytes':1,'stats':{'numbers':['a']}").path("next_page_token");
+        JsonNode token = ask("'max_bytes':1,'stats':{'results':[{'sum':'a'}]}").path("next_page_token");
 
-        for (String other : List.of("'stats':{'numbers':['b']}", "'stats':{'last':['a']}", "'order':'partition'")) {
+        for (String other : List.of(
+                "'stats':{'results':[{'sum':'b'}]}", "'stats':{'results':[{'last':'a'}]}", "'order':'partition'")) {
             assertThat(send(other + ",'page_token':" + token).text()).contains("is for another query");
         }
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        'stats':{'sum':['a']}                   | group_by, numbers, last
+        'stats':{'numbers':['a']}               | group_by, results, digits
+        'stats':{'group_by':['a']}              | results is missing
+        'stats':{'results':[{'avg':'a'}]}       | allowed are numbers, sum, min, max, last, tally, distinct
+        'stats':{'results':['sum']}             | is not a JSON object
+        'stats':{'results':[{'min':'a','max':'a'}]} | one kind in each object
+        'stats':{'results':[{'sum':null}]}      | needs names of 1 to 200 characters
+        'stats':{'results':[{'sum':'a'}],'digits':3} | rounds only the tallies
+        'stats':{'results':[{'tally':'a'}],'digits':0} | from 1 to 17
+        'stats':{'by':'999ms','results':[]}     | from one second to below a day
+        'stats':{'by':'2d','results':[]}        | from one second to below a day
+        'stats':{'by':'5M','results':[]}        | such as 10s, 5m
         'stats':[]                              | stats is not a JSON object
         'stats':'count'                         | stats is not JSON: give an object such as
-        'stats':{'by':'day'},'to':'2026-10-25 12:00' | to is not a time
-        'stats':{'zone':'Europe/Oslo'},'to':'2026-10-25 02:30' | The clocks of Europe/Oslo skip or repeat
-        'stats':{'zone':'Europe/Oslo'},'to':'2026-03-29 02:30' | The clocks of Europe/Oslo skip or repeat
-        'stats':{'by':'decade'}                 | must be one of day
-        'stats':{'by':'day','zone':'Mars'}      | zone is not known
-        'stats':{'group_by':'a'}                | group_by is not an array
-        'stats':{'numbers':['']}                | needs names of 1 to 200 characters
-        'stats':{'last':['a.....................z']} | at most 20 dots
-        'stats':{'last':[1,2,3,4,5,6,7,8,9,10,11]} | the limit is 10
-        'stats':{},'limit':5                    | leave out follow, max_wait_ms and limit
-        'stats':{},'follow':true                | leave out follow
-        'stats':{},'max_wait_ms':5              | leave out follow
+        'stats':{'by':'day','results':[]},'to':'2026-10-25 12:00' | to is not a time
+        'stats':{'zone':'Europe/Oslo','results':[]},'to':'2026-10-25 02:30' | The clocks of Europe/Oslo skip or repeat
+        'stats':{'zone':'Europe/Oslo','results':[]},'to':'2026-03-29 02:30' | The clocks of Europe/Oslo skip or repeat
+        'stats':{'by':'decade','results':[]}                 | must be minute, hour, day
+        'stats':{'by':'day','zone':'Mars','results':[]}      | zone is not known
+        'stats':{'group_by':'a','results':[]}                | group_by is not an array
+        'stats':{'results':[{'sum':''}]}                | needs names of 1 to 200 characters
+        'stats':{'results':[{'last':'a.....................z'}]} | at most 20 dots
+        'stats':{'group_by':[1,2,3,4,5,6,7,8,9,10,11],'results':[]} | the limit is 10
+        'stats':{'results':[]},'limit':5                    | leave out follow, max_wait_ms and limit
+        'stats':{'results':[]},'follow':true                | leave out follow
+        'stats':{'results':[]},'max_wait_ms':5              | leave out follow
         """)
     void badQuestionIsRefusedWithAHint(String fields, String hint) {
         HttpAnswer answer = send(fields);
@@ -383,26 +402,164 @@ abstract class StatsTest {
         long firstMs = Instant.parse("2020-10-24T20:00:00Z").toEpochMilli();
         append(IntStream.range(0, 30).mapToObj(hour -> record(firstMs + hour * 3_600_000L, "k", "{}")));
 
-        JsonNode page = ask("'from':'%s','to':'%s','stats':{'zone':'Europe/Oslo'}".formatted(from, to));
+        JsonNode page = ask("'from':'%s','to':'%s','stats':{'zone':'Europe/Oslo','results':[]}".formatted(from, to));
 
-        assertThat(page.at("/groups/0/count").asInt()).isEqualTo(hours);
+        assertThat(page.at("/rows/0/0").asInt()).isEqualTo(hours);
     }
 
     @Test
     void recordsWithoutANumberAreCountedAlsoBesideArrays() {
         append("{'a':[1,2,3],'b':1}", "{'a':'n/a','b':2}", "{'b':3}");
 
-        assertThat(ask("'stats':{'numbers':['a','b','c']}").path("without_number"))
-                .hasToString("[2,0,3]");
+        assertThat(ask("'stats':{'results':[{'sum':'a'},{'sum':'b'},{'sum':'c'}]}")
+                        .path("without_number"))
+                .hasToString(json("{'a':2,'b':0,'c':3}"));
+    }
+
+    @Test
+    void tallyCountsEachNumberThatASumTakesInOneSpelling() {
+        append("{'n':7}", "{'n':7.0}", "{'n':'7'}", "{'n':[1e2,100,-0.0]}", "{'n':'n/a'}", "{}");
+
+        JsonNode page = ask("'stats':{'results':[{'tally':'n'}]}");
+
+        assertThat(entries(page.at("/rows/0/1"))).containsExactly("0x1", "100x2", "7x3");
+        assertThat(page.at("/uncompared/count").asInt()).isOne();
+        assertThat(page.at("/without_number/n").asInt()).isEqualTo(2);
+        assertThat(page.has("digits")).isFalse();
+    }
+
+    @Test
+    void digitsRoundATallyToTheEvenDigitAndLeaveTheSumExact() {
+        append("{'n':1250}", "{'n':1150.5}", "{'n':1350}", "{'n':-0.001251}", "{'n':99.9}");
+
+        JsonNode page = ask("'stats':{'results':[{'tally':'n'},{'sum':'n'}],'digits':2}");
+
+        assertThat(entries(page.at("/rows/0/1"))).containsExactly("-0.0013x1", "100x1", "1200x2", "1400x1");
+        assertThat(page.at("/rows/0/2").asText()).isEqualTo("3850.398749");
+        assertThat(page.path("digits").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void distinctHasTheNamesOfGroupsWithoutNull() {
+        append("{'u':7}", "{'u':7.0}", "{'u':'7.0'}", "{'u':''}", "{'u':null}", "{}", "{'u':['a']}");
+
+        assertThat(ask("'stats':{'results':[{'distinct':'u'}]}").at("/rows/0/1").valueStream())
+                .map(JsonNode::asText)
+                .containsExactlyInAnyOrder("7", "7.0", "", json("['a']"));
+    }
+
+    @Test
+    void recordWithTooManyNumbersForATallyOrTooLongADistinctValueIsNamed() {
+        append("{'n':[" + "1,".repeat(30_000) + "1]}", "{'u':'" + "x".repeat(1_001) + "'}", "{'n':2,'u':'a'}");
+
+        JsonNode page = ask("'stats':{'results':[{'tally':'n'},{'distinct':'u'}]}");
+
+        assertThat(page.path("too_large").findValuesAsText("from_offset")).containsExactly("0", "1");
+        assertThat(page.path("rows")).hasToString(json("[[1,['2',1],['a']]]"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"numbers", "sum", "min", "max", "last", "tally", "distinct"})
+    void pagesOfEachKindAreNearlyFullAndHaveEachRecordOnce(String kind) {
+        append(IntStream.range(0, 5_000).mapToObj(i -> record(i * 1_000L, "k" + i % 2, "{'n':-" + i + ".25}")));
+
+        List<JsonNode> pages =
+                pages("'max_bytes':5000,'stats':{'by':'10s','group_by':['key'],'results':[{'" + kind + "':'n'}]}");
+
+        assertThat(pages.subList(0, pages.size() - 1))
+                .hasSizeGreaterThan(2)
+                .map(page -> carriedBytes(page.path("rows")))
+                .allSatisfy(bytes -> assertThat(bytes).isBetween(3_800, 5_000));
+        assertThat(pages.stream()
+                        .flatMap(page -> page.path("rows").valueStream())
+                        .mapToInt(row -> row.path(2).asInt())
+                        .sum())
+                .isEqualTo(5_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        5m    | UTC           | 2020-05-20T10:04:59.999Z | 2020-05-20T10:00:00Z
+        1h30m | Asia/Kolkata  | 2020-05-20T10:00:00Z     | 2020-05-20T09:30:00Z
+        1500ms | UTC          | 2020-05-20T10:00:02Z     | 2020-05-20T10:00:01.500Z
+        6h    | Europe/Berlin | 2020-10-25T00:30:00Z     | 2020-10-24T22:00:00Z
+        6h    | Europe/Berlin | 2020-10-25T04:59:00Z     | 2020-10-25T01:00:00Z
+        1d    | Europe/Berlin | 2020-10-25T22:30:00Z     | 2020-10-24T22:00:00Z
+        24h   | Europe/Berlin | 2020-10-25T22:30:00Z     | 2020-10-24T22:00:00Z
+        1w    | UTC           | 2020-05-20T10:00:00Z     | 2020-05-18T00:00:00Z
+        """)
+    void recordIsInTheSameBucketOfStatsAndOfAHistogram(String by, String zone, Instant time, Instant start) {
+        append(Stream.of(record(time.toEpochMilli(), "k", "{}")));
+
+        JsonNode page = ask("'stats':{'by':'%s','zone':'%s','results':[]}".formatted(by, zone));
+        JsonNode histogram =
+                api.get(TOPIC + "/histogram?by=" + by + "&zone=" + zone).json();
+
+        assertThat(page.at("/rows/0/0").asLong()).isEqualTo(start.toEpochMilli());
+        assertThat(histogram.path("data").findValuesAsText("from"))
+                .containsExactly(Long.toString(start.toEpochMilli()));
+    }
+
+    @Test
+    void histogramReadsDatesInItsTimeZoneAsStatsDoes() {
+        append(Stream.of("2020-05-19T22:00:00Z", "2020-05-19T23:00:00Z", "2020-05-20T22:00:00Z")
+                .map(time -> record(Instant.parse(time).toEpochMilli(), "k", "{}")));
+        String day = "/histogram?zone=Europe/Berlin&from=2020-05-20&to=2020-05-21";
+
+        for (String buckets : List.of("&by=day", "&buckets=1")) {
+            assertThat(api.get(TOPIC + day + buckets).json().path("data"))
+                    .hasToString(json("[{'from':1589925600000,'to':1590012000000,'at_least':2,'at_most':2}]"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'where':'o.items.sku=tea'                            | []              | sum      | 400
+        'where':'city=Rome or o.items.price>9'               | []              | max      | 400
+        'filters':[{'value':{'o':{'items':{'sku':['tea']}}}}] | []             | tally    | 400
+        'where':'city=Oslo'                                  | ['o.items.sku'] | distinct | 400
+        'where':'city=Oslo'                                  | ['o.items']     | numbers  | 400
+        'where':'o.items.sku=tea'                            | []              | last     | 200
+        'where':'o.items.sku=cup'                            | []              | sum      | 200
+        'where':'o.id=1 and o.items_sold=2 and tags=a'       | ['tags']        | sum      | 200
+        """)
+    void severalElementsOfAnArrayAreRefusedOnlyIfAConditionOrAGroupNamesIt(
+            String conditions, String groupBy, String kind, int status) {
+        append(
+                "{'city':'Oslo','tags':['a','b'],'o':{'id':1,'items_sold':2,'items':[{'sku':'tea'},{'sku':'pot','price':100}]}}",
+                "{'o':{'items':[{'sku':'cup','price':[3,4]}]}}");
+
+        HttpAnswer answer = send(
+                "%s,'stats':{'group_by':%s,'results':[{'%s':'o.items.price'}]}".formatted(conditions, groupBy, kind));
+
+        assertThat(answer.status()).as(answer::text).isEqualTo(status);
+        if (status == 400) {
+            assertThat(answer.json().path("error_name").asText()).isEqualTo("AMBIGUOUS_ARRAY");
+            assertThat(answer.text()).contains("o.items has several elements in the record at offset 0");
+        } else {
+            assertThat(answer.json().path("rows")).hasSize(1);
+        }
     }
 
     @Test
     void binaryPageIsRefused() {
         Map<String, String> headers = Map.of("content-type", "application/json", "accept", "application/octet-stream");
 
-        assertThat(api.send("POST", TOPIC + "/records:read", headers, json("{'stats':{}}"))
+        assertThat(api.send("POST", TOPIC + "/records:read", headers, json("{'stats':{'results':[]}}"))
                         .text())
                 .contains("accept JSON");
+    }
+
+    private static int carriedBytes(JsonNode page) {
+        return TextNode.valueOf(page.toString()).toString().getBytes(UTF_8).length;
+    }
+
+    /** Returns the entries of a tally, sorted as strings. */
+    private static List<String> entries(JsonNode tally) {
+        return IntStream.range(0, tally.size() / 2)
+                .mapToObj(i -> tally.get(2 * i).asText() + "x" + tally.get(2 * i + 1))
+                .sorted()
+                .toList();
     }
 
     private List<JsonNode> pages(String fields) {

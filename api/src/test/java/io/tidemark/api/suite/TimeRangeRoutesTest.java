@@ -249,10 +249,9 @@ abstract class TimeRangeRoutesTest {
         records?to=20260520160000           | 400 | Write a date as 2026-05-20
         records?from=2026-05-20T16:00:00    | 400 | with a UTC offset
         histogram?from=5&to=4               | 400 | ends before it begins
-        histogram?by=era                    | 400 | day, hour, minute, month, week, year
+        histogram?by=era                    | 400 | minute, hour, day, week, month, year, or a duration
         histogram?by=day&buckets=3          | 400 | leave out buckets
         histogram?by=day&zone=Mars          | 400 | such as Europe/Berlin
-        histogram?zone=UTC                  | 400 | needs a unit
         histogram?by=day&to=2026-05-20      | 400 | Choose a larger unit
         histogram?buckets=0                 | 400 | from 1 to 1000
         records?partition=0,x               | 400 | such as 0,2,5

@@ -228,16 +228,17 @@ abstract class TypedFiltersTest {
     }
 
     private void assertAddsUp(String field, String names, String sum) {
-        HttpAnswer groups = api.post(TOPIC + "/records:read", json("{'stats':{'group_by':['" + field + "']}}"));
-        HttpAnswer sums = api.post(TOPIC + "/records:read", json("{'stats':{'numbers':['" + field + "']}}"));
+        HttpAnswer groups =
+                api.post(TOPIC + "/records:read", json("{'stats':{'group_by':['" + field + "'],'results':[]}}"));
+        HttpAnswer sums = api.post(TOPIC + "/records:read", json("{'stats':{'results':[{'sum':'" + field + "'}]}}"));
 
         assertThat(groups.json()
-                        .path("groups")
+                        .path("rows")
                         .valueStream()
-                        .map(group -> group.at("/group/0").asText())
+                        .map(group -> group.at("/0").asText())
                         .sorted())
                 .containsExactly(names.split(" ", -1));
-        assertThat(sums.json().at("/groups/0/numbers/0/sum").asText()).isEqualTo(sum);
+        assertThat(sums.json().at("/rows/0/1").asText("")).isEqualTo(sum);
     }
 
     private void producePayments() {

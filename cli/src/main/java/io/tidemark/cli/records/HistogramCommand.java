@@ -17,6 +17,7 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -58,9 +59,10 @@ public final class HistogramCommand implements Runnable {
 
     @Option(
             names = "--by",
-            paramLabel = "UNIT",
-            description = "one bar for each minute, hour, day, week, month or year in --zone")
-    Optional<Unit> unit = Optional.empty();
+            paramLabel = "WIDTH",
+            converter = BucketWidth.Converter.class,
+            description = "one bar for each " + BucketWidth.DESCRIPTION + ", in --zone")
+    Optional<BucketWidth> by = Optional.empty();
 
     @Mixin
     TextFilter filter;
@@ -88,18 +90,9 @@ public final class HistogramCommand implements Runnable {
 
     private final HeldBackWarning heldBack = new HeldBackWarning();
 
-    enum Unit {
-        MINUTE,
-        HOUR,
-        DAY,
-        WEEK,
-        MONTH,
-        YEAR
-    }
-
     @Override
     public void run() {
-        if (unit.isPresent() && spec.commandLine().getParseResult().hasMatchedOption("--buckets")) {
+        if (by.isPresent() && spec.commandLine().getParseResult().hasMatchedOption("--buckets")) {
             throw new ParameterException(
                     spec.commandLine(), "--by decides the number of bars, so it cannot have --buckets");
         }
@@ -148,8 +141,10 @@ public final class HistogramCommand implements Runnable {
                         .distinct()
                         .count()
                 > 1;
-        boolean needsMillis = unit.isEmpty()
-                && rows.get(0).path("to").asLong() - rows.get(0).path("from").asLong() < 10_000;
+        boolean needsMillis = by.map(width -> width.unit() == ChronoUnit.MILLIS)
+                .orElseGet(() -> rows.get(0).path("to").asLong()
+                                - rows.get(0).path("from").asLong()
+                        < 10_000);
         String moment = "uuuu-MM-dd HH:mm:ss" + (needsMillis ? ".SSS" : "") + (needsOffset ? "xxx" : "");
         listing.print(
                 rows.stream()
@@ -167,14 +162,13 @@ public final class HistogramCommand implements Runnable {
     /** A bar that begins inside its unit is not named as the whole unit. */
     private String label(ZonedDateTime start, String moment) {
         boolean beginsDay = start.isEqual(start.toLocalDate().atStartOfDay(times.zone()));
-        String pattern = unit.filter(any -> beginsDay)
-                .map(by -> switch (by) {
-                    case YEAR -> start.getDayOfYear() == 1 ? "uuuu" : DATE;
-                    case MONTH -> start.getDayOfMonth() == 1 ? "uuuu-MM" : DATE;
-                    case WEEK, DAY -> DATE;
-                    case HOUR, MINUTE -> moment;
-                })
-                .orElse(moment);
+        ChronoUnit unit = beginsDay && by.isPresent() ? by.get().unit() : ChronoUnit.SECONDS;
+        String pattern = switch (unit) {
+            case YEARS -> start.getDayOfYear() == 1 ? "uuuu" : DATE;
+            case MONTHS -> start.getDayOfMonth() == 1 ? "uuuu-MM" : DATE;
+            case WEEKS, DAYS -> DATE;
+            default -> moment;
+        };
         return DateTimeFormatter.ofPattern(pattern, Locale.ROOT).format(start);
     }
 
@@ -184,12 +178,9 @@ public final class HistogramCommand implements Runnable {
 
     private JsonNode count(ApiClient api, Map<String, String> query) {
         query.putAll(filter.parameters());
-        query.putAll(unit.map(by -> Map.of(
-                        "by",
-                        by.name().toLowerCase(Locale.ROOT),
-                        "zone",
-                        times.zone().getId()))
-                .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
+        query.putAll(
+                by.map(width -> Map.of("by", width.text(), "zone", times.zone().getId()))
+                        .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
         query.putAll(conditions.parameters());
         ObjectNode request = JsonNodeFactory.instance.objectNode();
         query.forEach(request::put);

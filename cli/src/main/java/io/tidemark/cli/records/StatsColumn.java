@@ -1,5 +1,6 @@
 package io.tidemark.cli.records;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.LongNode;
@@ -9,48 +10,89 @@ import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
-import io.tidemark.client.Group;
-import io.tidemark.client.Group.Numbers;
+import io.tidemark.client.stats.Kind;
+import io.tidemark.client.stats.MergedGroup;
 import java.math.BigDecimal;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.csv.CSVFormat;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A column of the command {@code stats}. */
-record StatsColumn(String title, Optional<String> field, Function<Group, JsonNode> cell) {
-    static final StatsColumn COUNT = new StatsColumn("count", Optional.empty(), group -> new LongNode(group.count()));
-
-    private static final Map<String, Function<Numbers, BigDecimal>> RESULTS =
-            Map.of("sum", Numbers::sum, "avg", Numbers::average, "min", Numbers::min, "max", Numbers::max);
+/**
+ * A column of the command {@code stats}.
+ *
+ * @param kinds the results of the field that the API must give for it
+ */
+record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Function<MergedGroup, JsonNode> cell) {
+    static final StatsColumn COUNT =
+            new StatsColumn("count", Optional.empty(), List.of(), group -> new LongNode(group.count()));
 
     /** A number with a larger exponent is not written out. */
     private static final int MAX_ZEROS = 1_000;
 
-    /** Returns the results that an option asks for. */
-    static Stream<StatsColumn> of(OptionSpec option) {
+    /**
+     * Returns the results that an option asks for.
+     *
+     * @param digits to which percentiles are rounded
+     */
+    static Stream<StatsColumn> of(OptionSpec option, Optional<Integer> digits) {
         String name = option.longestName().substring(2);
-        if (!RESULTS.containsKey(name) && !name.equals("last")) {
-            return name.equals("count") ? Stream.of(COUNT) : Stream.empty();
-        }
+        return switch (name) {
+            case "count" -> Stream.of(COUNT);
+            case "sum" -> decimals(option, name, Kind.SUM);
+            case "min" -> decimals(option, name, Kind.MIN);
+            case "max" -> decimals(option, name, Kind.MAX);
+            case "avg" ->
+                forEachField(
+                        option, name, List.of(Kind.NUMBERS, Kind.SUM), (group, field) -> number(group.average(field)));
+            case "last" -> forEachField(option, name, List.of(Kind.LAST), MergedGroup::last);
+            case "distinct" ->
+                forEachField(
+                        option, name, List.of(Kind.DISTINCT), (group, field) -> new LongNode(group.distinct(field)));
+            case "percentile" -> percentiles(option.getValue(), digits);
+            default -> Stream.empty();
+        };
+    }
+
+    private static Stream<StatsColumn> decimals(OptionSpec option, String name, Kind kind) {
+        return forEachField(option, name, List.of(kind), (group, field) -> number(group.decimal(kind, field)));
+    }
+
+    private static Stream<StatsColumn> forEachField(
+            OptionSpec option, String name, List<Kind> kinds, BiFunction<MergedGroup, String, JsonNode> cell) {
         return fields(option.getValue())
                 .map(field -> new StatsColumn(
-                        name + "_" + field,
-                        Optional.of(field),
-                        group -> name.equals("last")
-                                ? group.last(field)
-                                : orNull(group.numbers(field)
-                                        .map(Objects.requireNonNull(RESULTS.get(name)))
-                                        .map(DecimalNode::new))));
+                        name + "_" + field, Optional.of(field), kinds, group -> cell.apply(group, field)));
+    }
+
+    private static Stream<StatsColumn> percentiles(List<Percentiles> options, Optional<Integer> digits) {
+        Map<String, StatsColumn> byTitle = new LinkedHashMap<>();
+        for (Percentiles option : options) {
+            for (String field : fields(option.fields()).toList()) {
+                for (BigDecimal percent : option.percents()) {
+                    String title = "p" + percent.toPlainString() + "(" + field + ")"
+                            + digits.map(n -> "~" + n).orElse("");
+                    byTitle.putIfAbsent(
+                            title,
+                            new StatsColumn(
+                                    title,
+                                    Optional.of(field),
+                                    List.of(Kind.TALLY),
+                                    group -> number(group.percentile(field, percent))));
+                }
+            }
+        }
+        return byTitle.values().stream();
     }
 
     static Stream<String> fields(List<String> typed) {
@@ -58,26 +100,42 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
     }
 
     /** Each time has a form that {@code --from} takes. */
-    static StatsColumn time(HistogramCommand.Unit unit, ZoneId zone) {
-        String pattern = switch (unit) {
-            case YEAR -> "uuuu";
-            case MONTH -> "uuuu-MM";
-            case WEEK, DAY -> "uuuu-MM-dd";
-            case HOUR, MINUTE -> "uuuu-MM-dd'T'HH:mm:ssXXX";
+    static StatsColumn time(BucketWidth width, ZoneId zone) {
+        String pattern = switch (width.unit()) {
+            case YEARS -> "uuuu";
+            case MONTHS -> "uuuu-MM";
+            case WEEKS, DAYS -> "uuuu-MM-dd";
+            case MILLIS -> "uuuu-MM-dd'T'HH:mm:ss.SSSXXX";
+            default -> "uuuu-MM-dd'T'HH:mm:ssXXX";
         };
         DateTimeFormatter form =
                 DateTimeFormatter.ofPattern(pattern, Locale.ROOT).withZone(zone);
         return new StatsColumn(
                 "time",
                 Optional.empty(),
+                List.of(),
                 group -> orNull(group.time().map(form::format).map(TextNode::new)));
     }
 
     /** A field that is named like another column gets its full path. */
-    static StatsColumn name(String field) {
-        String title = field.matches("time|count|(sum|avg|min|max|last)_.*") ? Condition.fullPath(field) : field;
+    static StatsColumn name(String field, List<StatsColumn> results) {
+        boolean isTaken = field.matches("time|count|(sum|avg|min|max|last)_.*")
+                || results.stream().anyMatch(result -> result.title().equals(field));
         return new StatsColumn(
-                title, Optional.of(field), group -> orNull(group.name(field).map(TextNode::new)));
+                isTaken ? Condition.fullPath(field) : field,
+                Optional.of(field),
+                List.of(),
+                group -> orNull(group.name(field).map(TextNode::new)));
+    }
+
+    /** Returns whether the group has no value in this column's field. */
+    boolean isEmptyIn(MergedGroup group) {
+        JsonNode value = cell.apply(group);
+        return value.isNull() || (kinds.contains(Kind.DISTINCT) && value.asLong() == 0);
+    }
+
+    private static JsonNode number(Optional<BigDecimal> value) {
+        return orNull(value.map(DecimalNode::new));
     }
 
     private static JsonNode orNull(Optional<JsonNode> value) {
@@ -85,7 +143,7 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
     }
 
     /** Returns a number that is largest for the first row of {@code --top}. */
-    Optional<BigDecimal> rank(Group group) {
+    Optional<BigDecimal> rank(MergedGroup group) {
         try {
             return Optional.of(new BigDecimal(text(group, ""))).map(n -> title.startsWith("min_") ? n.negate() : n);
         } catch (NumberFormatException noNumber) {
@@ -93,19 +151,30 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
         }
     }
 
-    private String text(Group group, String forNull) {
+    private String text(MergedGroup group, String forNull) {
         JsonNode value = cell.apply(group);
-        return value.isNull() ? forNull : value.isTextual() ? value.asText() : json(group);
+        if (value.isNull()) {
+            return forNull;
+        }
+        return value.isTextual() ? value.asText() : json(value);
     }
 
-    private String json(Group group) {
-        JsonNode value = cell.apply(group);
+    private static String json(JsonNode value) {
+        if (value.isTextual()) {
+            return quoted(value.asText());
+        }
         boolean isPlain = value.isNumber() && Math.abs(value.decimalValue().scale()) < MAX_ZEROS;
         return isPlain ? value.decimalValue().toPlainString() : value.toString();
     }
 
+    /** {@code TextNode.toString} would set up a generator for each cell. */
+    private static String quoted(String text) {
+        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    }
+
     /** Nothing in a group acts on a terminal, or becomes a formula in a spreadsheet. */
-    static void print(List<StatsColumn> columns, List<Group> groups, RecordPrinter.Format format, CommandSpec spec) {
+    static void print(
+            List<StatsColumn> columns, List<MergedGroup> groups, RecordPrinter.Format format, CommandSpec spec) {
         String forNull = format == RecordPrinter.Format.TABLE ? "(null)" : "";
         Stream<Stream<String>> rows = Stream.concat(
                 Stream.of(columns.stream().map(StatsColumn::title)),
@@ -119,14 +188,18 @@ record StatsColumn(String title, Optional<String> field, Function<Group, JsonNod
             case CSV ->
                 rows.map(row ->
                         CSVFormat.RFC4180.format(row.map(RecordPrinter::cell).toArray()));
-            default ->
-                groups.stream()
-                        .map(group -> columns.stream()
-                                .map(column -> TextNode.valueOf(column.title()) + ":" + column.json(group))
-                                .collect(Collectors.joining(",", "{", "}")));
+            default -> groups.stream().map(group -> jsonLine(columns, group));
         };
         Output out = Output.of(spec);
         lines.forEach(line -> out.line(Terminal.showsOutput() ? Terminal.safe(line) : line));
         out.send();
+    }
+
+    private static String jsonLine(List<StatsColumn> columns, MergedGroup group) {
+        StringJoiner line = new StringJoiner(",", "{", "}");
+        for (StatsColumn column : columns) {
+            line.add(quoted(column.title()) + ":" + json(column.cell().apply(group)));
+        }
+        return line.toString();
     }
 }

@@ -1,25 +1,23 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.search.Condition;
+import io.tidemark.api.stats.StatsQuery;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
-import io.tidemark.client.Group;
-import io.tidemark.client.Stats;
-import io.tidemark.client.page.UncomparedSum;
+import io.tidemark.client.stats.MergeLimits;
+import io.tidemark.client.stats.MergedGroup;
 import io.tidemark.client.stats.StatsRead;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,14 +26,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code tidemark stats}: adds up records in groups. */
+/** The command {@code tidemark stats}: aggregates records in groups. */
 @Command(
         name = "stats",
-        description = "count records, and add up their numbers, in groups",
+        description = "aggregate records in groups: counts, sums, percentiles and more",
         footer = {
             "Fields are named as in --where, such as temp, user.id, key or headers.source.",
             "",
             "  tidemark stats readings --from -1d --by hour --group-by device --avg temp --max temp",
+            "  tidemark stats logs --by 5m --percentile 50,99:ms --distinct user",
             "  tidemark stats changes --from 2026-03 --to 2026-04 --group-by user --count --top 10",
             "  tidemark stats readings --group-by key --last temp"
         })
@@ -47,8 +46,12 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     @Mixin
     RangeOptions range;
 
-    @Option(names = "--by", paramLabel = "UNIT", description = "a row for each minute, hour, day, week, month or year")
-    Optional<HistogramCommand.Unit> unit = Optional.empty();
+    @Option(
+            names = "--by",
+            paramLabel = "WIDTH",
+            converter = BucketWidth.Converter.class,
+            description = "a row for each " + BucketWidth.DESCRIPTION)
+    Optional<BucketWidth> by = Optional.empty();
 
     @Option(names = "--group-by", paramLabel = "FIELD", split = ",", description = "a row for each value")
     List<String> groupBy = new ArrayList<>();
@@ -72,12 +75,36 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     List<String> last = new ArrayList<>();
 
     @Option(
+            names = "--percentile",
+            paramLabel = "P,...:FIELD",
+            converter = Percentiles.Converter.class,
+            description = "exact percentiles, such as 50,99.9:ms")
+    List<Percentiles> percentiles = new ArrayList<>();
+
+    @Option(
+            names = "--digits",
+            paramLabel = "N",
+            description = "round percentiles to N significant digits, which needs less memory")
+    Optional<Integer> digits = Optional.empty();
+
+    @Option(
+            names = "--distinct",
+            paramLabel = "FIELD",
+            split = ",",
+            description = "the exact number of different values")
+    List<String> distinct = new ArrayList<>();
+
+    @Option(
             names = "--top",
             paramLabel = "N",
             description = "the N rows with the largest first result, or smallest --min")
     Optional<Integer> top = Optional.empty();
 
-    @Option(names = "--max-groups", paramLabel = "N", description = "fail if there are more groups (default 100000)")
+    @Option(
+            names = "--max-groups",
+            paramLabel = "N",
+            description =
+                    "fail above N groups, or 10 times as many values for --percentile and --distinct (default 100000)")
     int maxGroups = 100_000;
 
     @Mixin
@@ -101,7 +128,6 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     private final List<String> warnings = new ArrayList<>();
     private String firstLoss = "";
     private long lostOffsets;
-    private UncomparedSum uncompared = UncomparedSum.NONE;
 
     @Override
     public void run() {
@@ -109,21 +135,24 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
             throw new ParameterException(
                     spec.commandLine(), "--top and --max-groups must be 1 or more, and --format table, jsonl or csv");
         }
+        if (digits.isPresent() && (percentiles.isEmpty() || digits.get() < 1 || digits.get() > StatsQuery.MAX_DIGITS)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--digits rounds only the results of --percentile, to 1 to " + StatsQuery.MAX_DIGITS + " digits");
+        }
         parallel.check();
         filter.check();
         conditions.check();
-        List<StatsColumn> results = spec.commandLine().getParseResult().matchedOptionsSet().stream()
-                .flatMap(StatsColumn::of)
-                .toList();
-        results = results.isEmpty() ? List.of(StatsColumn.COUNT) : results;
-        List<StatsColumn> columns = new ArrayList<>(
-                unit.map(by -> StatsColumn.time(by, times.zone())).stream().toList());
-        StatsColumn.fields(groupBy).forEach(field -> columns.add(StatsColumn.name(field)));
+        List<StatsColumn> results = results();
+        List<StatsColumn> columns = new ArrayList<>();
+        by.ifPresent(width -> columns.add(StatsColumn.time(width, times.zone())));
+        StatsColumn.fields(groupBy).forEach(field -> columns.add(StatsColumn.name(field, results)));
         columns.addAll(results);
         Map<String, String> selected = range.parameters(times);
         ApiClient api = connection.connect();
-        Stats stats = ask(api, selected);
-        List<Group> groups = top.isPresent() ? stats.top(top.get(), results.get(0)::rank) : stats.groups();
+        StatsRead.Result stats = ask(api, selected, results);
+        List<MergedGroup> groups =
+                top.isPresent() ? MergedGroup.top(stats.groups(), top.get(), results.get(0)::rank) : stats.groups();
         StatsColumn.print(columns, groups, format, spec);
 
         PrintWriter err = spec.commandLine().getErr();
@@ -131,8 +160,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
         new HeldBackWarning().add(stats.heldBack()).print(err);
         boolean hasRecords = stats.groups().stream().anyMatch(group -> group.count() > 0);
         Stream<String> emptyFields = columns.stream()
-                .filter(column ->
-                        hasRecords && stats.groups().stream().map(column.cell()).allMatch(JsonNode::isNull))
+                .filter(column -> hasRecords && stats.groups().stream().allMatch(column::isEmptyIn))
                 .flatMap(column -> column.field().stream());
         new SearchHints(api, range.source, selected, filter, conditions)
                 .alsoFor(emptyFields.toList())
@@ -141,56 +169,53 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
             throw new CommandFailure(
                     "The results are incomplete. " + firstLoss + " Missing offsets in all: " + lostOffsets + ".");
         }
-        UncomparedWarning.requireParsed(uncompared);
+        UncomparedWarning.requireParsed(stats.uncompared());
     }
 
-    private Stats ask(ApiClient api, Map<String, String> selected) {
+    private List<StatsColumn> results() {
+        List<StatsColumn> asked = spec.commandLine().getParseResult().matchedOptionsSet().stream()
+                .flatMap(option -> StatsColumn.of(option, digits))
+                .toList();
+        return asked.isEmpty() ? List.of(StatsColumn.COUNT) : asked;
+    }
+
+    private StatsRead.Result ask(ApiClient api, Map<String, String> selected, List<StatsColumn> results) {
         ObjectNode query = JsonNodeFactory.instance.objectNode();
         Stream.of(selected, filter.parameters(), conditions.parameters()).forEach(part -> part.forEach(query::put));
         conditions.decimalMark.ifPresent(mark -> query.put("decimal_mark", mark.name()));
         conditions.parse.parameters().forEach(query::put);
-        ObjectNode question = query.putObject("stats");
-        unit.ifPresent(by -> question.put("by", by.name().toLowerCase(Locale.ROOT))
-                .put("zone", times.zone().getId()));
-        List<String> numbers =
-                Stream.of(sum, avg, min, max).flatMap(List::stream).toList();
-        Map.of("group_by", groupBy, "numbers", numbers, "last", last)
-                .forEach((list, fields) -> StatsColumn.fields(fields)
-                        .forEach(field -> question.withArrayProperty(list).add(field)));
+        ObjectNode aggregation = query.putObject("stats");
+        by.ifPresent(width ->
+                aggregation.put("by", width.text()).put("zone", times.zone().getId()));
+        digits.ifPresent(count -> aggregation.put("digits", count));
+        StatsColumn.fields(groupBy).forEach(aggregation.putArray("group_by")::add);
+        for (StatsColumn result : results) {
+            result.kinds().forEach(kind -> kind.request(result.field().orElseThrow(), aggregation));
+        }
         try (Progress line = new Progress(spec.commandLine().getErr())) {
             SplitProgress bytes = new SplitProgress(line, spec.commandLine().getErr());
             StatsRead read = new StatsRead(api, range.source.path(), query, maxGroups, this);
-            Stats stats = read.read(
-                    api.patient(), parallel.requests, now -> line.show(() -> "adding up" + bytes.describe(now)));
-            StatsColumn.fields(numbers).forEach(field -> explain(field, stats.groups(), read.withoutNumber(field)));
-            uncompared = read.uncompared();
+            StatsRead.Result stats = read.read(
+                    api.patient(), parallel.requests, now -> line.show(() -> "aggregating" + bytes.describe(now)));
+            warnOfMissingNumbers(stats);
             return stats;
         }
     }
 
-    /** Says if the results for a field have fewer or more numbers than the user may think. */
-    private void explain(String field, List<Group> groups, long without) {
-        long all = groups.stream().mapToLong(Group::count).sum();
-        if (without > 0 && without < all) {
-            warn(without + " of " + all + " records " + (without == 1 ? "has" : "have") + " no number in " + field
-                    + ".");
-        }
-        String outer = Condition.fullPath(field).replaceFirst("(\\.[^.]*)\\..*", "$1") + ".";
-        long added = groups.stream()
-                .flatMap(group -> group.numbers(field).stream())
-                .mapToLong(Group.Numbers::count)
-                .sum();
-        Stream<String> others = Stream.concat(
-                StatsColumn.fields(groupBy), conditions.conditions().map(Condition::path));
-        if (added > all - without && others.anyMatch(name -> (Condition.fullPath(name) + ".").startsWith(outer))) {
-            warn("The results have all elements of " + field + ", because conditions and groups take whole records."
-                    + " For results by element, write each as a record of its own.");
-        }
+    /** The results for a field can have fewer numbers than the user may think. */
+    private void warnOfMissingNumbers(StatsRead.Result stats) {
+        long all = stats.groups().stream().mapToLong(MergedGroup::count).sum();
+        new TreeMap<>(stats.withoutNumber()).forEach((field, without) -> {
+            if (without > 0 && without < all) {
+                warn(without + " of " + all + " records " + (without == 1 ? "has" : "have") + " no number in " + field
+                        + ".");
+            }
+        });
     }
 
     @Override
-    public RuntimeException tooManyGroups(String advice) {
-        return new CommandFailure(advice + "--max-groups.");
+    public RuntimeException overLimit(MergeLimits.Excess excess) {
+        return new CommandFailure(excess.message("--max-groups", "--digits"));
     }
 
     @Override

@@ -139,6 +139,7 @@ class FindCommandsIT {
     @CsvSource(delimiter = '|', textBlock = """
         --by year --from 2025 --zone Asia/Tokyo          | 2025 0, 2026 5
         --by month --from 2026-04-15 --to 2026-07        | 2026-04-15 0, 2026-05 5, 2026-06 0
+        --by 1w --zone UTC                               | 2026-05-18 5
         --by week --zone +02:00                          | 2026-05-18 5
         --by day --zone America/Sao_Paulo --where sum>5  | 2026-05-19 2, 2026-05-20 0
         """)

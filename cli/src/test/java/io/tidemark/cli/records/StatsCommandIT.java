@@ -64,6 +64,14 @@ class StatsCommandIT {
         --by month --grep A -i                      | time,count;2026-10,1
         --group-by d --min t --top 2                | d,min_t;"",-4;10,0.1
         --group-by t --last d --top 5               | t,last_d;0.1,10;0.2,10;1,10;-4,;7,'=a
+        --percentile 50,p99.9:t --distinct d        | p50(t),p99.9(t),distinct_d;0.2,7,3
+        --percentile 0:t,d --percentile 0.0,100:t   | p0(t),p0(d),p100(t);-4,9,7
+        --percentile 100:d --digits 1 --where d<10  | p100(d)~1;9
+        --group-by d --percentile 50:t --top 2      | d,p50(t);'=a,7;9,1
+        --by 90m --distinct d --count               | time,distinct_d,count;2026-10-25T01:30:00+02:00,2,2;2026-10-25T02:00:00+01:00,1,2;2026-10-25T03:00:00+01:00,2,2
+        --by 1500ms --where t=0.1                   | time,count;2026-10-25T02:00:00.000+02:00,1
+        --by 2hours --where t=7                     | time,count;2026-10-25T02:00:00+01:00,1
+        --by 1d                                     | time,count;2026-10-25,6
         --group-by count --count -p 0               | value.count,count;"",2
         """)
     void questionGivesItsRows(String options, String rows) {
@@ -100,6 +108,14 @@ class StatsCommandIT {
         readings --group-by dd                  | 0 | No group has a value for the field dd.
         readings --last tt                      | 0 | No group has a value for the field tt.
         readings --by d                         | 2 | For a field, use --group-by
+        readings --by 2d                        | 2 | from one second to below a day
+        readings --by 5M                        | 2 | months or minutes
+        readings --percentile 99                | 2 | such as 50,99.9:ms
+        readings --percentile 101:t             | 2 | from 0 to 100
+        readings --avg t --digits 3             | 2 | only the results of --percentile
+        readings --percentile 50:t,d --distinct t,d --max-groups 1 | 1 | Round percentiles with --digits 3
+        readings --percentile 50:d              | 0 | 2 of 6 records have no number in d.
+        readings --distinct dd                  | 0 | No group has a value for the field dd.
         readings --top 0                        | 2 | must be 1 or more
         readngs                                 | 1 | Did you mean readings?
         """)
@@ -133,14 +149,18 @@ class StatsCommandIT {
     }
 
     @Test
-    void sumOverAnArrayWarnsOfAConditionOrAGroupOnItsElements() {
+    void sumOverAnArrayFailsWithAConditionOrAGroupOnItsElements() {
         create(
                 "cart",
                 "{'city':'Oslo','to':{'zip':1,'km':2},'items':[{'sku':'tea','price':3},{'sku':'pot','price':50}]}");
         String sum = "cart --sum items.price ";
 
         for (String more : List.of("--where items.sku=tea", "--where items.price>9", "--group-by items.sku")) {
-            assertThat(stats(sum + more).err()).contains("all elements of items.price");
+            CommandResult result = stats(sum + more);
+
+            assertThat(result.err()).contains("Cannot aggregate items.price", "items has several elements");
+            assertThat(result.out()).isEmpty();
+            assertThat(result.status()).isOne();
         }
         assertThat(stats(sum + "--sum to.km --where city=Oslo --group-by to.zip")
                         .err())
@@ -232,8 +252,9 @@ class StatsCommandIT {
     void tinyPagesSplitsAndLostAnswersChangeNothing(int parallel) throws IOException {
         String name = "many" + parallel;
         createMany(name);
-        String question =
-                name + " --by=day --group-by=g --count --sum=n --min=n --max=n --last=i --parallel=" + parallel;
+        String question = name
+                + " --by=day --group-by=g --count --sum=n --min=n --max=n --last=i --percentile=50,99:n --distinct=n --parallel="
+                + parallel;
         List<String> requests = new CopyOnWriteArrayList<>();
         try (UnreliableProxy proxy = new UnreliableProxy(
                 SERVER.url().toString(), number -> number % 11 == 10 ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
@@ -280,7 +301,7 @@ class StatsCommandIT {
 
     private static String tiny(String request) {
         return request.replaceAll(",\"max_bytes\":\\d+", "")
-                .replace("\"stats\":", "\"max_bytes\":500,\"stats\":")
+                .replace("\"stats\":", "\"max_bytes\":300,\"stats\":")
                 .replaceAll("(split_bytes\":)\\d+", "$1400");
     }
 

@@ -6,6 +6,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** The records that have one time and the same names. Each method takes a field that the query has named for it. */
 public interface Group {
@@ -17,7 +18,7 @@ public interface Group {
         }
     }
 
-    /** Returns the start of the unit. It is empty without {@link Query#by}, and for records without a timestamp. */
+    /** Returns the start of the time bucket. It is empty without {@link Query#by}, and for records without a timestamp. */
     Optional<Instant> time();
 
     /** Returns empty for the records that lack the field, or have null in it. */
@@ -30,4 +31,18 @@ public interface Group {
 
     /** Returns the field of the record with the greatest timestamp. It is the JSON null if that record lacks it. */
     JsonNode last(String field);
+
+    /**
+     * Returns the smallest number that this share of the field's numbers does not exceed, as SQL's
+     * {@code percentile_disc} does. It is empty if no record has a number in the field.
+     *
+     * @param percent from 0 to 100, such as 99.9
+     */
+    Optional<BigDecimal> percentile(String field, double percent);
+
+    /** Returns the significant digits to which percentiles are rounded. It is empty if they are exact. */
+    OptionalInt digits();
+
+    /** Returns how many different values the field has. Null and a missing field do not count. */
+    long distinct(String field);
 }

@@ -3,6 +3,7 @@ package io.tidemark.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.stats.Kind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -247,7 +248,11 @@ public final class Query {
         return with(copy -> copy.maxParallel = Optional.of(maxRequests));
     }
 
-    /** Lets {@link Topic#stats} group by "minute", "hour", "day", "week", "month" or "year". Dates are then in this zone. */
+    /**
+     * Lets {@link Topic#stats} group by time. Dates are then in this time zone.
+     *
+     * @param unit "minute", "hour", "day", "week", "month", "year", or a duration below a day, such as "10s" or "5m"
+     */
     public Query by(String unit, ZoneId zone) {
         return with(copy ->
                 copy.selection.withObjectProperty("stats").put("by", unit).put("zone", zone.getId()));
@@ -255,24 +260,48 @@ public final class Query {
 
     /** Lets {@code stats} group by these fields, which are named as in conditions. */
     public Query groupBy(String... fields) {
-        return withFields("group_by", fields);
+        return with(copy -> List.of(fields).forEach(copy.selection.withArray("/stats/group_by")::add));
     }
 
     /** Asks {@code stats} for the sum, the average and the extremes of these fields. */
     public Query numbers(String... fields) {
-        return withFields("numbers", fields);
+        return withResults(fields, Kind.NUMBERS, Kind.SUM, Kind.MIN, Kind.MAX);
     }
 
     /** Asks {@code stats} for these fields of the record with the greatest timestamp in each group. */
     public Query last(String... fields) {
-        return withFields("last", fields);
+        return withResults(fields, Kind.LAST);
     }
 
-    private Query withFields(String list, String... fields) {
-        return with(copy -> List.of(fields).forEach(copy.selection.withArray("/stats/" + list)::add));
+    /** Lets {@link Group#percentile} give any percentile of these fields. */
+    public Query percentiles(String... fields) {
+        return withResults(fields, Kind.TALLY);
     }
 
-    /** Allows {@code stats} this many groups, in place of 100,000. With more, it fails. */
+    /** Rounds percentiles to this many significant digits. {@code stats} then needs less memory. */
+    public Query digits(int digits) {
+        return with(copy -> copy.selection.withObjectProperty("stats").put("digits", digits));
+    }
+
+    /** Asks {@code stats} how many different values each of these fields has. */
+    public Query distinct(String... fields) {
+        return withResults(fields, Kind.DISTINCT);
+    }
+
+    private Query withResults(String[] fields, Kind... kinds) {
+        return with(copy -> {
+            for (String field : fields) {
+                for (Kind kind : kinds) {
+                    kind.request(field, copy.selection.withObjectProperty("stats"));
+                }
+            }
+        });
+    }
+
+    /**
+     * Allows {@code stats} this many groups, in place of 100,000, and ten times as many different values for percentiles
+     * and distinct counts. With more, it fails.
+     */
     public Query maxGroups(int groups) {
         return with(copy -> copy.maxGroups = groups);
     }

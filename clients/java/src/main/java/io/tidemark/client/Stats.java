@@ -1,7 +1,7 @@
 package io.tidemark.client;
 
+import io.tidemark.client.stats.MergedGroup;
 import java.math.BigDecimal;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,13 +17,6 @@ import java.util.function.Function;
 public record Stats(List<Group> groups, long uncompared, Map<Integer, Long> heldBack) {
     /** Returns the groups with the largest numbers, the largest first. Equal ones keep their order. */
     public List<Group> top(int count, Function<Group, Optional<BigDecimal>> number) {
-        Comparator<BigDecimal> largest = Comparator.nullsLast(Comparator.<BigDecimal>reverseOrder());
-        return groups.stream()
-                .map(group -> Map.entry(group, number.apply(group)))
-                .sorted((one, other) -> largest.compare(
-                        one.getValue().orElse(null), other.getValue().orElse(null)))
-                .limit(count)
-                .map(Map.Entry::getKey)
-                .toList();
+        return MergedGroup.top(groups, count, number);
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.client.Condition.Basis;
 import io.tidemark.client.Condition.LastSeen;
 import io.tidemark.client.NewRecord.Encoding;
 import io.tidemark.client.Writer.Requests;
+import io.tidemark.client.stats.MergeLimits;
 import io.tidemark.client.stats.StatsRead;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -223,8 +224,8 @@ public final class Topic {
         query.requireWhole("stats");
         StatsRead.Caller caller = new StatsRead.Caller() {
             @Override
-            public RuntimeException tooManyGroups(String advice) {
-                return new TidemarkException(advice + "maxGroups.");
+            public RuntimeException overLimit(MergeLimits.Excess excess) {
+                return new TidemarkException(excess.message("maxGroups", "digits"));
             }
 
             @Override
@@ -237,8 +238,10 @@ public final class Topic {
                 Api.LOG.log(Level.WARNING, warning);
             }
         };
-        return new StatsRead(api, path, checkedCursor(query, false).query(), query.maxGroups, caller)
-                .read(api, query.maxParallel(Integer.MAX_VALUE), progress -> {});
+        StatsRead.Result result = new StatsRead(
+                        api, path, checkedCursor(query, false).query(), query.maxGroups, caller)
+                .read(api, query.maxParallel(Integer.MAX_VALUE), _ -> {});
+        return new Stats(List.copyOf(result.groups()), result.uncompared().count(), result.heldBack());
     }
 
     /** Works like {@link #read}, and goes on with new records until the thread is interrupted, or the records are closed. */
@@ -249,7 +252,8 @@ public final class Topic {
 
     private Cursor firstCursor(Query query, boolean follows) {
         if (query.has("stats")) {
-            throw new IllegalArgumentException("Only stats takes by, groupBy, numbers and last.");
+            throw new IllegalArgumentException(
+                    "Only stats takes by, groupBy, numbers, last, percentiles, digits and distinct.");
         }
         return checkedCursor(query, follows);
     }

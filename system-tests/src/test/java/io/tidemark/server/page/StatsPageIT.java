@@ -92,6 +92,19 @@ class StatsPageIT extends PageWithLogins {
 
     @Test
     @Nightly
+    void percentileAndDistinctCountGoByFifteenMinutes() {
+        writeValues(6, n -> "{'ms':%d,'user':%d}".formatted(n * n, n / 2));
+        open(ADMIN, "topics/" + topic + "?stats=p50&of=ms&by=15m");
+        user.sees(STATUS, "6 committed records in 2 groups.");
+        assertThat(user.texts(CELLS)).containsSubsequence("1", "3", "16", "3");
+
+        open(ADMIN, "topics/" + topic + "?stats=distinct&of=user");
+
+        ConditionWaiter.until(() -> user.texts(CELLS), List.of("3", "6")::equals);
+    }
+
+    @Test
+    @Nightly
     void answerIsIncompleteUntilTheLastPageAndThenExact() {
         writeValues(12, n -> "{'n':" + (n == 0 ? "10000000000000000" : n == 1 ? "'n/a'" : "0.1") + "}");
         open(ADMIN, "topics/" + topic + "?stats=count&of=n");
@@ -150,7 +163,7 @@ class StatsPageIT extends PageWithLogins {
 
     @Test
     @Nightly
-    void missingFieldsAndASumOverAnArrayAreNamed() throws IOException {
+    void missingFieldsAreNamedAndASumOverANamedArrayIsRefused() throws IOException {
         writeValues(3, n -> n == 0 ? "{'qty':1}" : "{'items':[{'sku':'tea','price':3},{'sku':'pot','price':50}]}");
         open(ADMIN, "topics/" + topic + "?stats=sum&of=Qty");
         user.sees(".stats", "No group has a value for the field Qty. Did you mean qty?");
@@ -158,12 +171,12 @@ class StatsPageIT extends PageWithLogins {
         enter("Field", "items.price");
         assertThat(user.sees(".stats", "1 of 3 records has no number in items.price."))
                 .doesNotContain("elements");
-        enter("Group by", "items.sku, qyt");
-        assertThat(user.sees(".stats", "all elements of items.price")).contains("field qyt. Did you mean qty?");
+        enter("Group by", "qyt");
+        user.sees(".stats", "field qyt. Did you mean qty?");
         user.looksAt("stats-hints");
         open(ADMIN, "topics/" + topic + "?stats=sum&of=items.price&search=items.sku%3Dtea");
-        user.sees(STATUS, "2 committed records");
-        user.sees(".stats", "all elements of items.price");
+        user.sees(STATUS, "items has several elements");
+        assertThat(user.texts(CELLS)).isEmpty();
     }
 
     private void writeValues(int count, IntFunction<String> value) {

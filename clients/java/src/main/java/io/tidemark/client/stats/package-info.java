@@ -1,4 +1,4 @@
-/** Adds up records for the client and the commands. Internal: it can change in any release. */
+/** Aggregates records for the client and the CLI. Internal: it can change in any release. */
 @NullMarked
 package io.tidemark.client.stats;
 
