@@ -10,12 +10,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * A file whose records have all been checked. Methods throw {@link InputException}, whose message does not name the
- * file. It keeps the records in memory if there is room, and else parses them in each pass.
+ * file. It keeps the records in the spool if there is space, and else parses them in each pass.
  */
 public final class InputFile {
     private static final int SAMPLE_CHARS = 1 << 18;
@@ -24,7 +23,7 @@ public final class InputFile {
     private final Reading reading;
     private final InputSummary summary;
     private final Pass firstPass;
-    private final KeptRecords kept;
+    private final Optional<KeptRecords> kept;
 
     private record Source(
             FileBytes file,
@@ -34,7 +33,7 @@ public final class InputFile {
             InputFormat format,
             String beginning,
             Optional<SchemaStep> schemas,
-            AtomicLong freeBytes,
+            Spool spool,
             Consumer<InputRecord> progress) {
         static Source of(
                 FileBytes file,
@@ -42,7 +41,7 @@ public final class InputFile {
                 Clock clock,
                 Optional<Instant> above,
                 Optional<SchemaStep> schemas,
-                AtomicLong freeBytes,
+                Spool spool,
                 Consumer<InputRecord> progress) {
             String beginning = InputFile.beginning(file, options);
             InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings(options, clock));
@@ -53,7 +52,7 @@ public final class InputFile {
                     && !beginning.isBlank()) {
                 throw new InputException(option.get() + " needs JSON objects, but the format is " + format + ".");
             }
-            return new Source(file, options, clock, above, format, beginning, schemas, freeBytes, progress);
+            return new Source(file, options, clock, above, format, beginning, schemas, spool, progress);
         }
     }
 
@@ -85,7 +84,7 @@ public final class InputFile {
         }
     }
 
-    private InputFile(Source source, Reading reading, InputSummary summary, Pass pass, KeptRecords kept) {
+    private InputFile(Source source, Reading reading, InputSummary summary, Pass pass, Optional<KeptRecords> kept) {
         this.source = source;
         this.reading = reading;
         this.summary = summary;
@@ -99,7 +98,7 @@ public final class InputFile {
      * @param clock gives the time of day and the zone of this machine
      * @param above the time of a line before the first one. It counts more than --year and --date.
      * @param schemas gets each JSON object, in each pass
-     * @param freeBytes the memory for kept records, which the files of a command share
+     * @param spool keeps the records for later passes
      * @param progress gets each record, perhaps more than once
      */
     public static InputFile check(
@@ -108,9 +107,9 @@ public final class InputFile {
             Clock clock,
             Optional<Instant> above,
             Optional<SchemaStep> schemas,
-            AtomicLong freeBytes,
+            Spool spool,
             Consumer<InputRecord> progress) {
-        Source source = Source.of(file, options, clock, above, schemas, freeBytes, progress);
+        Source source = Source.of(file, options, clock, above, schemas, spool, progress);
         InputFile checked;
         try {
             checked = checkInEitherOrder(source);
@@ -141,7 +140,7 @@ public final class InputFile {
                     source.clock(),
                     Optional.empty(),
                     Optional.empty(),
-                    new AtomicLong(),
+                    Spool.none(),
                     source.progress()));
             // The zone may still be wrong.
             return tried.firstPass.badRows().count() == 0
@@ -208,10 +207,10 @@ public final class InputFile {
 
     /** Gives each checked record to the action. */
     public void read(Consumer<InputRecord> action) {
-        if (kept.isComplete) {
+        if (kept.isPresent()) {
             // If the file was overwritten during the check, the kept records mix its old and its new content.
             source.file().requireUnchanged();
-            kept.forEach(source.clock(), action);
+            kept.get().forEach(source.clock(), action);
             return;
         }
         Pass pass = Pass.of(source, source.options(), reading, false);
@@ -289,7 +288,8 @@ public final class InputFile {
 
     private static InputFile run(Source source, Pass pass) {
         InputSummary.Builder builder = new InputSummary.Builder();
-        KeptRecords kept = new KeptRecords(source.freeBytes(), source.file().size());
+        KeptRecords.Writer kept =
+                new KeptRecords.Writer(source.spool(), source.file().size());
         Consumer<InputRecord> takers = builder.andThen(kept).andThen(source.progress());
         parse(source.options(), source.file().open(), pass.parser(), takers);
         Reading reading = pass.times().finish();
@@ -301,7 +301,7 @@ public final class InputFile {
             pass.badRows().requireNone();
             throw new InputException.NoRecords(pass.badRows().aborted());
         }
-        return new InputFile(source, reading, summary, pass, kept);
+        return new InputFile(source, reading, summary, pass, kept.finish());
     }
 
     private static void parse(

@@ -49,6 +49,10 @@ public record InputRecord(
         return with(new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()));
     }
 
+    public InputRecord withTimestamp(long timestampMs) {
+        return with(new NewRecord(timestampMs, record.key(), record.value(), record.headers()));
+    }
+
     InputRecord with(NewRecord other) {
         return new InputRecord(line, other, hasOwnTime, exportedPartition, exportedOffset);
     }

@@ -1,8 +1,6 @@
 package io.tidemark.cli.input;
 
-import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -10,83 +8,96 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/**
- * The records of one pass, so that the next need not parse the file. It has all of them or none. Keys and values are
- * packed into chunks, because the garbage collector needs long for millions of small objects.
- */
-final class KeptRecords implements Consumer<InputRecord> {
-    private static final int CHUNK_BYTES = 1 << 14;
-    private static final int REST_BYTES = 80;
+/** The records of one pass, in the {@link Spool}, so that later passes need not parse the file. */
+final class KeptRecords {
+    private static final int CHUNK_BYTES = 1 << 16;
 
-    private final AtomicLong freeBytes;
-    private final List<ByteBuffer> chunks = new ArrayList<>();
-    private final List<Rest> rests = new ArrayList<>();
-    boolean isComplete;
+    private static final int OWN_TIME = 1;
+    private static final int HAS_PARTITION = 2;
+    private static final int HAS_OFFSET = 4;
 
-    private record Rest(List<RecordHeader> headers, boolean hasOwnTime, OptionalInt partition, OptionalLong offset) {}
+    private final Spool spool;
+    private final long start;
+    private final List<Integer> chunkSizes;
 
-    /** @param freeBytes the memory that the passes of a command share. No pass gives back what it has taken. */
-    KeptRecords(AtomicLong freeBytes, long fileBytes) {
-        this.freeBytes = freeBytes;
-        this.isComplete = fileBytes <= freeBytes.get();
+    private KeptRecords(Spool spool, long start, List<Integer> chunkSizes) {
+        this.spool = spool;
+        this.start = start;
+        this.chunkSizes = chunkSizes;
     }
 
-    @Override
-    public void accept(InputRecord input) {
-        if (!isComplete) {
-            return;
+    /** Keeps all records of a pass, or none. Only one writer may use a spool at a time. */
+    static final class Writer implements Consumer<InputRecord> {
+        private final Spool spool;
+        private final long start;
+        private final RecordBytes chunk = new RecordBytes();
+        private final List<Integer> chunkSizes = new ArrayList<>();
+        private boolean hasSpace;
+
+        Writer(Spool spool, long fileBytes) {
+            this.spool = spool;
+            this.start = spool.size();
+            this.hasSpace = spool.hasSpaceFor(fileBytes);
         }
-        NewRecord record = input.record();
-        int size = 2 * Long.BYTES + 2 * Integer.BYTES + (int) record.payloadBytes();
-        long takenBytes = record.headers().isEmpty() ? REST_BYTES : input.memoryBytes();
-        if (chunks.isEmpty() || chunks.getLast().remaining() < size) {
-            // A multiple of the size leaves no gap if the records are alike.
-            int capacity = size * (1 + CHUNK_BYTES / size);
-            chunks.add(ByteBuffer.allocate(capacity));
-            takenBytes += capacity;
+
+        @Override
+        public void accept(InputRecord input) {
+            if (!hasSpace) {
+                return;
+            }
+            chunk.add(input);
+            chunk.add(input.line());
+            chunk.add((input.hasOwnTime() ? OWN_TIME : 0)
+                    | (input.exportedPartition().isPresent() ? HAS_PARTITION : 0)
+                    | (input.exportedOffset().isPresent() ? HAS_OFFSET : 0));
+            input.exportedPartition().ifPresent(chunk::add);
+            input.exportedOffset().ifPresent(chunk::add);
+            if (chunk.size() >= CHUNK_BYTES) {
+                storeChunk();
+            }
         }
-        ByteBuffer bytes = chunks.getLast().putLong(input.line()).putLong(record.timestampMs());
-        put(bytes, record.key());
-        put(bytes, record.value());
-        rests.add(new Rest(record.headers(), input.hasOwnTime(), input.exportedPartition(), input.exportedOffset()));
-        if (freeBytes.addAndGet(-takenBytes) < 0) {
-            isComplete = false;
-            chunks.clear();
-            rests.clear();
+
+        private void storeChunk() {
+            chunkSizes.add(chunk.size());
+            hasSpace = spool.append(chunk.take());
+            if (!hasSpace) {
+                spool.truncate(start);
+            }
+        }
+
+        /** Returns empty if the spool had no space for all records. */
+        Optional<KeptRecords> finish() {
+            if (hasSpace) {
+                storeChunk();
+            }
+            return hasSpace ? Optional.of(new KeptRecords(spool, start, chunkSizes)) : Optional.empty();
         }
     }
 
     /** A record without a time of its own gets that of the clock, as in any pass. */
     void forEach(Clock clock, Consumer<InputRecord> action) {
-        int number = 0;
-        for (ByteBuffer chunk : chunks) {
-            ByteBuffer bytes = chunk.duplicate().flip();
-            while (bytes.hasRemaining()) {
-                Rest rest = rests.get(number++);
-                long line = bytes.getLong();
-                long ownMs = bytes.getLong();
-                long timeMs = rest.hasOwnTime() ? ownMs : clock.millis();
-                NewRecord record = new NewRecord(timeMs, take(bytes), take(bytes), rest.headers());
-                action.accept(new InputRecord(line, record, rest.hasOwnTime(), rest.partition(), rest.offset()));
+        long position = start;
+        for (int size : chunkSizes) {
+            ByteBuffer chunk = spool.read(position, size);
+            while (chunk.hasRemaining()) {
+                action.accept(read(chunk, clock));
             }
+            position += size;
         }
     }
 
-    private static void put(ByteBuffer bytes, Optional<Bytes> data) {
-        bytes.putInt(data.isPresent() ? data.get().size() : -1)
-                .put(data.orElse(Bytes.EMPTY).toByteArray());
-    }
-
-    private static Optional<Bytes> take(ByteBuffer bytes) {
-        int size = bytes.getInt();
-        if (size < 0) {
-            return Optional.empty();
-        }
-        byte[] data = new byte[size];
-        bytes.get(data);
-        return Optional.of(Bytes.wrap(data));
+    private static InputRecord read(ByteBuffer chunk, Clock clock) {
+        NewRecord record = RecordBytes.read(chunk);
+        long line = chunk.getLong();
+        long flags = chunk.getLong();
+        InputRecord input = new InputRecord(
+                line,
+                record,
+                (flags & OWN_TIME) != 0,
+                (flags & HAS_PARTITION) != 0 ? OptionalInt.of((int) chunk.getLong()) : OptionalInt.empty(),
+                (flags & HAS_OFFSET) != 0 ? OptionalLong.of(chunk.getLong()) : OptionalLong.empty());
+        return input.hasOwnTime() ? input : input.withTimestamp(clock.millis());
     }
 }

@@ -2,15 +2,11 @@ package io.tidemark.cli.input;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.Sha256;
-import io.tidemark.record.NewRecord;
-import io.tidemark.record.RecordHeader;
-import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordHashes {
     private final MessageDigest beforeLast = Sha256.newDigest();
-    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    private final RecordBytes encoded = new RecordBytes();
     private final List<String> milestones = new ArrayList<>();
     private @Nullable InputRecord first;
     private @Nullable InputRecord last;
@@ -97,24 +93,8 @@ public final class RecordHashes {
     }
 
     private void update(MessageDigest hash, InputRecord input) {
-        NewRecord record = input.record();
-        update(hash, input.hasOwnTime() ? record.timestampMs() : -1);
-        update(hash, record.key());
-        update(hash, record.value());
-        update(hash, record.headers().size());
-        for (RecordHeader header : record.headers()) {
-            update(hash, Optional.of(Bytes.utf8(header.name())));
-            update(hash, header.value());
-        }
-    }
-
-    private void update(MessageDigest hash, Optional<Bytes> data) {
-        update(hash, data.isPresent() ? data.get().size() : -1);
-        hash.update(data.orElse(Bytes.EMPTY).toByteArray());
-    }
-
-    private void update(MessageDigest hash, long value) {
-        hash.update(number.putLong(0, value).array());
+        encoded.add(input);
+        hash.update(encoded.take());
     }
 
     private static String hex(MessageDigest hash) {

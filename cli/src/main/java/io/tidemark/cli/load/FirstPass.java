@@ -9,12 +9,12 @@ import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
+import io.tidemark.cli.input.Spool;
 import io.tidemark.produce.ProduceLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
  * Checks a file. A last line without an end belongs to a finished file, but not to one whose writer is in the middle
  * of that line. Only the signs of a writer tell the two apart.
  *
- * @param freeBytes the memory in which the checks of this command may still keep records
+ * @param spool keeps the records of all checks of this command
  * @param olderFiles the files of this command that were checked before
  */
 record FirstPass(
@@ -32,7 +32,7 @@ record FirstPass(
         LoadHistory history,
         Pace pace,
         Report report,
-        AtomicLong freeBytes,
+        Spool spool,
         List<CheckedFile> olderFiles) {
     /** A file that has not changed for so long has no writer in the middle of a line. */
     static final Duration AT_REST = Duration.ofMinutes(1);
@@ -43,15 +43,15 @@ record FirstPass(
     private static final Duration WATCH_STEP = Duration.ofMillis(50);
 
     FirstPass with(LoadHistory ofTopic) {
-        return new FirstPass(options, schemas, again, ofTopic, pace, report, freeBytes, olderFiles);
+        return new FirstPass(options, schemas, again, ofTopic, pace, report, spool, olderFiles);
     }
 
     FirstPass after(List<CheckedFile> older) {
-        return new FirstPass(options, schemas, again, history, pace, report, freeBytes, List.copyOf(older));
+        return new FirstPass(options, schemas, again, history, pace, report, spool, List.copyOf(older));
     }
 
     FirstPass with(InputOptions other) {
-        return new FirstPass(other, schemas, again, history, pace, report, freeBytes, olderFiles);
+        return new FirstPass(other, schemas, again, history, pace, report, spool, olderFiles);
     }
 
     /** Returns what a beginning of the file settles, if one can be read. */
@@ -232,7 +232,7 @@ record FirstPass(
                     pace.clock(),
                     above,
                     Optional.of(ofFile),
-                    freeBytes,
+                    spool,
                     record -> progress.show(() -> "checking line " + record.line()));
         }
         requireFitsRequest(content.summary());

@@ -8,6 +8,7 @@ import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.Spool;
 import io.tidemark.schemas.record.RecordPart;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -47,9 +47,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class LoadCommand implements Callable<Integer> {
-    /** The memory for the records of the check. A small heap needs all its room for the batches. */
-    private static final long KEPT_BYTES = (Runtime.getRuntime().maxMemory() - (256 << 20)) / 3;
-
     @Spec
     CommandSpec spec;
 
@@ -137,12 +134,12 @@ public final class LoadCommand implements Callable<Integer> {
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
         Optional<ApiClient> api = dryRun ? Optional.empty() : Optional.of(connection.connect());
-        // A dry run has no second pass, and a feed would hold the memory for ever.
-        AtomicLong freeBytes = new AtomicLong(dryRun || follow ? 0 : KEPT_BYTES);
+        // A dry run has no second pass, and a feed would hold the disk space forever.
+        Spool spool = dryRun || follow ? Spool.none() : Spool.temporary();
         FirstPass firstPass =
-                new FirstPass(input, schemas(api), again, new LoadHistory(), pace, report, freeBytes, List.of());
+                new FirstPass(input, schemas(api), again, new LoadHistory(), pace, report, spool, List.of());
         List<SourceFile> opened = new ArrayList<>();
-        try {
+        try (spool) {
             if (api.isEmpty()) {
                 requireFit(checkAll(opened, firstPass), Integer.MAX_VALUE);
             } else if (follow) {

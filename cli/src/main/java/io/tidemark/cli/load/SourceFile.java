@@ -1,13 +1,10 @@
 package io.tidemark.cli.load;
 
-import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.RecordHashes;
+import io.tidemark.cli.input.Spool;
 import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,10 +98,9 @@ final class SourceFile implements AutoCloseable {
         return file;
     }
 
-    /** On Unix, the copy loses its name at once. So nothing stays behind if the process is killed. */
     private static SourceFile copyOf(Path path, InputStream pipe) {
         try {
-            FileChannel copy = FileChannel.open(Files.createTempFile("tidemark-", ""), READ, WRITE, DELETE_ON_CLOSE);
+            FileChannel copy = Spool.openPrivateFile(Spool.temporaryDirectory());
             return new SourceFile(
                     path, copy, Optional.empty(), CompletableFuture.runAsync(() -> transfer(pipe, copy), COPIER));
         } catch (IOException e) {

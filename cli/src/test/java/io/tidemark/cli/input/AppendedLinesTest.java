@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,7 +54,7 @@ class AppendedLinesTest {
                     Clock.fixed(Samples.NOW, ZoneId.of("Europe/Berlin")),
                     Optional.empty(),
                     Optional.empty(),
-                    new AtomicLong(),
+                    Spool.none(),
                     record -> {});
             AtomicBoolean hasGrown = new AtomicBoolean();
             assertThatThrownBy(() -> file.follow(this::add, skipped::add, open -> {

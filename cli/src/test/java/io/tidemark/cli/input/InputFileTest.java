@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -391,7 +390,7 @@ class InputFileTest {
         InputOptions options = new InputOptions();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
         return InputFile.check(
-                bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), new AtomicLong(), record -> {});
+                bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), Spool.none(), record -> {});
     }
 
     static FileBytes bytes(Path path) {

@@ -11,7 +11,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,7 +119,7 @@ class JoinedFilesTest {
                         Clock.fixed(Samples.NOW, ZoneOffset.UTC),
                         Optional.empty(),
                         Optional.empty(),
-                        new AtomicLong(),
+                        Spool.none(),
                         record -> {})
                 .read(input -> records.add(
                         input.record().timestampMs() + " " + input.value().utf8()));

@@ -10,6 +10,7 @@ import io.tidemark.schemas.record.RecordPart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -20,10 +21,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,13 +40,17 @@ class KeptRecordsTest {
     @TempDir
     Path directory;
 
+    @AutoClose
+    private Spool spool = Spool.temporary();
+
     @Test
     void recordsOfAllShapesComeBackEqual() {
         Random random = new Random(1);
         List<InputRecord> records =
                 Stream.generate(() -> anyRecord(random)).limit(500).toList();
-        KeptRecords kept = new KeptRecords(new AtomicLong(Long.MAX_VALUE), 0);
-        records.forEach(kept);
+        KeptRecords.Writer writer = new KeptRecords.Writer(spool, 0);
+        records.forEach(writer);
+        KeptRecords kept = writer.finish().orElseThrow();
 
         assertThat(recordsOf(kept)).isEqualTo(records);
         assertThat(recordsOf(kept)).isEqualTo(records);
@@ -51,35 +58,72 @@ class KeptRecordsTest {
 
     @Test
     void recordWithoutOwnTimeGetsThatOfTheLaterPass() {
-        KeptRecords kept = new KeptRecords(new AtomicLong(Long.MAX_VALUE), 0);
-        kept.accept(new InputRecord(1, new NewRecord(5, Optional.empty(), Optional.empty(), List.of()), false));
+        KeptRecords.Writer writer = new KeptRecords.Writer(spool, 0);
+        writer.accept(new InputRecord(1, new NewRecord(5, Optional.empty(), Optional.empty(), List.of()), false));
 
-        assertThat(recordsOf(kept))
+        assertThat(recordsOf(writer.finish().orElseThrow()))
                 .containsExactly(new InputRecord(
                         1, new NewRecord(CLOCK.millis(), Optional.empty(), Optional.empty(), List.of()), false));
     }
 
-    /** The ten records of a file take 17,190 bytes, with the rest of their chunk. */
+    /** The records of a file take 79,000 bytes, in two chunks. */
     @ParameterizedTest
-    @CsvSource({"0, 30", "17189, 30", "17190, 20", "34380, 10", "51569, 10", "51570, 0"})
+    @CsvSource({"0, 3000", "70000, 3000", "80000, 2000", "150000, 2000", "160000, 1000", "240000, 0"})
     void onlyFilesBeyondTheSharedLimitAreParsedAgain(long limit, int parsedAgain) throws IOException {
-        AtomicLong freeBytes = new AtomicLong(limit);
-        Path path = Files.writeString(directory.resolve("a.jsonl"), LINE.repeat(10));
-        List<InputFile> files =
-                Stream.generate(() -> check(path, freeBytes)).limit(3).toList();
+        spool = new Spool(directory, limit);
+        Path path = Files.writeString(directory.resolve("a.jsonl"), LINE.repeat(1_000));
+        List<InputFile> files = Stream.generate(() -> check(path)).limit(3).toList();
         parsed.set(0);
 
         List<InputRecord> records = new ArrayList<>();
         files.forEach(file -> file.read(records::add));
 
-        assertThat(records).hasSize(30);
+        assertThat(records).hasSize(3_000);
         assertThat(parsed).hasValue(parsedAgain);
+        assertThat(spool.size()).isEqualTo(79L * (3_000 - parsedAgain));
+    }
+
+    @Test
+    void fileIsParsedAgainIfTheTemporaryFileCannotBeWritten() throws IOException {
+        spool = new Spool(directory.resolve("missing"), Long.MAX_VALUE);
+        InputFile file = check(Files.writeString(directory.resolve("a.jsonl"), LINE.repeat(1_000)));
+
+        List<InputRecord> records = new ArrayList<>();
+        file.read(records::add);
+
+        assertThat(records).hasSize(1_000);
+        assertThat(parsed).hasValue(2_000);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void temporaryFileHasNoNameAndMode600() throws IOException {
+        Path temporary = Files.createDirectory(directory.resolve("tmp")).toRealPath();
+        spool = new Spool(temporary, Long.MAX_VALUE);
+        check(Files.writeString(directory.resolve("a.jsonl"), LINE));
+
+        assertThat(temporary).isEmptyDirectory();
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            List<Path> open =
+                    descriptors.filter(link -> leadsInto(temporary, link)).toList();
+            assertThat(open).hasSize(1);
+            assertThat(Files.getPosixFilePermissions(open.getFirst()))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    private static boolean leadsInto(Path directory, Path link) {
+        try {
+            return Files.readSymbolicLink(link).startsWith(directory);
+        } catch (IOException closedMeanwhile) {
+            return false;
+        }
     }
 
     @Test
     void overwrittenFileGivesNoKeptRecord() throws IOException {
         Path path = Files.writeString(directory.resolve("a.jsonl"), LINE.repeat(10_000));
-        InputFile file = check(path, new AtomicLong(Long.MAX_VALUE));
+        InputFile file = check(path);
         Files.writeString(path, LINE.repeat(9_999) + LINE.replace("16", "17"));
 
         List<InputRecord> records = new ArrayList<>();
@@ -87,7 +131,7 @@ class KeptRecordsTest {
         assertThat(records).isEmpty();
     }
 
-    private InputFile check(Path path, AtomicLong freeBytes) {
+    private InputFile check(Path path) {
         SchemaStep counter = new SchemaStep() {
             @Override
             public Optional<String> optionForJson() {
@@ -107,7 +151,7 @@ class KeptRecordsTest {
                 CLOCK,
                 Optional.empty(),
                 Optional.of(counter),
-                freeBytes,
+                spool,
                 record -> {});
     }
 

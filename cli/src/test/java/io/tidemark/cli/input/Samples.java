@@ -15,7 +15,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,15 +53,16 @@ public record Samples(Path directory, ZoneId machineZone) {
         return parsedTwice;
     }
 
-    private Loaded load(String name, byte[] content, List<String> arguments, Instant now, long freeBytes) {
-        try (FileChannel channel = FileChannel.open(Files.write(directory.resolve(name), content))) {
+    private Loaded load(String name, byte[] content, List<String> arguments, Instant now, long spoolBytes) {
+        try (FileChannel channel = FileChannel.open(Files.write(directory.resolve(name), content));
+                Spool spool = new Spool(directory, spoolBytes)) {
             InputFile file = InputFile.check(
                     new FileBytes(name, channel, channel.size()),
                     options(arguments),
                     Clock.fixed(now, machineZone),
                     Optional.empty(),
                     Optional.empty(),
-                    new AtomicLong(freeBytes),
+                    spool,
                     record -> {});
             List<InputRecord> records = new ArrayList<>();
             file.read(records::add);
