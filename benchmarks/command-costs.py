@@ -161,6 +161,9 @@ def row_load() -> None:
                 server.run("read", topic, "--order=partition", "--format=jsonl", output=output)
             require_same_output()
             compare(f"`load` of {name}, beside DuckDB", load, peer)
+        for rows in 5_000, 1_000_000:
+            load = partial(server.load, file_of("jsonl", rows), topics)
+            compare(f"`load` of {rows:,} JSON lines, beside the last release", load, partial(load, RELEASE))
 
 
 def row_tail() -> None:

@@ -32,10 +32,14 @@ final class ReleaseHost implements AutoCloseable {
             return new Release(System.getProperty("java.class.path"));
         }
 
-        /** Builds the last release from the git history, unless the cache has it. */
         static Release last() throws IOException, InterruptedException {
+            return of("last");
+        }
+
+        /** Builds a release from the git history, unless the cache has it. */
+        static Release of(String version) throws IOException, InterruptedException {
             ProcessBuilder builder =
-                    new ProcessBuilder("bash", "../.ci/build-release", "last").redirectErrorStream(true);
+                    new ProcessBuilder("bash", "../.ci/build-release", version).redirectErrorStream(true);
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
             Process build = builder.start();
             String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

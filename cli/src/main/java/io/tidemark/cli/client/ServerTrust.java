@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -32,6 +33,10 @@ record ServerTrust(Optional<Path> authorities) {
     private static final int MAX_FILE_BYTES = 16 << 20;
     private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
 
+    /** A self-signed certificate is often in one file with its key. */
+    private static final Pattern PRIVATE_KEY =
+            Pattern.compile("(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----\\s*");
+
     /** Returns empty for Java's own authorities. A wrong file fails at once. */
     Optional<SSLContext> context() {
         return authorities.map(file -> Trust.only(certificatesIn(file)));
@@ -42,7 +47,9 @@ record ServerTrust(Optional<Path> authorities) {
         try (InputStream bytes = BOMInputStream.builder().setPath(file).get()) {
             byte[] pem = bytes.readNBytes(MAX_FILE_BYTES);
             text = new String(pem, StandardCharsets.ISO_8859_1);
-            var found = CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem));
+            byte[] certificates = PRIVATE_KEY.matcher(text).replaceAll("").getBytes(StandardCharsets.ISO_8859_1);
+            var found = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(certificates));
             if (found.isEmpty()) {
                 throw new CertificateException();
             }
@@ -55,8 +62,8 @@ record ServerTrust(Optional<Path> authorities) {
     }
 
     private static String defectOf(String pem) {
-        if (pem.contains("PRIVATE KEY-----")) {
-            return "has a private key. Give a file with only certificates.";
+        if (pem.contains("PRIVATE KEY-----") && !pem.contains(BEGIN)) {
+            return "has a private key, but no certificate.";
         } else if (pem.contains("-\0-\0")) {
             return "is in UTF-16. Save it as UTF-8.";
         } else if (!pem.contains(BEGIN)) {

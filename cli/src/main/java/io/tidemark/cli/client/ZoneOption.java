@@ -16,9 +16,6 @@ import picocli.CommandLine.Spec;
 /** The zone in which a command reads and shows times. A command includes it as a mixin. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ZoneOption {
-    /** The values of TZ that mean one offset for the whole year, such as UTC0 and JST-9. */
-    private static final String FIXED_OFFSET = ":?(GMT|([A-Za-z]{3,}|<[-+\\w]+>)[-+]?\\d{1,2}(:\\d\\d){0,2})?";
-
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
 
@@ -33,24 +30,12 @@ public final class ZoneOption {
 
     /** Call this only if the command needs the zone, because it can fail. */
     public ZoneId zone() {
-        if (zone.isEmpty()) {
-            requireMachineZone();
-        }
-        return zone.orElseGet(ZoneId::systemDefault);
-    }
-
-    /** For a TZ that is no name which it knows, such as CET-1CEST,M3.5.0,M10.5.0/3, Java takes one offset from GMT. */
-    public static void requireMachineZone() {
-        String variable = System.getenv().getOrDefault("TZ", "");
-        if (ZoneId.systemDefault().getId().startsWith("GMT") && !variable.matches(FIXED_OFFSET)) {
-            throw new CommandFailure("TZ is " + variable + ", which is not the name of a zone that Java knows."
-                    + " Set it to a name, or add an option such as --zone Europe/Berlin.");
-        }
+        return zone.orElseGet(MachineZone::require);
     }
 
     /** Throws if one end of a range is read in the zone of this machine, although the other end names a different zone. */
     public void refuseTwoZones(String option, String text, ZonedDateTime start, ZonedDateTime otherEnd) {
-        ZoneId machine = ZoneId.systemDefault();
+        ZoneId machine = MachineZone.orGuess();
         if (zone.isEmpty() && !otherEnd.getOffset().equals(machine.getRules().getOffset(otherEnd.toInstant()))) {
             AtomicBoolean namesNoZone = new AtomicBoolean();
             new TypedTimes(Clock.fixed(now, machine), zone, () -> namesNoZone.set(true)).parse(text, start);
@@ -64,7 +49,7 @@ public final class ZoneOption {
     }
 
     public TypedTimes typedTimes() {
-        return new TypedTimes(Clock.fixed(now, ZoneId.systemDefault()), zone, this::zone);
+        return new TypedTimes(Clock.fixed(now, MachineZone.orGuess()), zone, this::zone);
     }
 
     /** Returns the time that the user has typed for this option. */

@@ -38,14 +38,36 @@ final class BadRows {
     /** Whether the pass has left out the header or the byte order mark of a further file, which was joined to the first. */
     boolean isJoined;
 
+    private final long earlierLines;
+    private boolean hasAppliedNewerRule;
+
     BadRows(InputOptions options) {
         this.keepsMarks = options.loadedUnfiltered > 0;
+        this.earlierLines = options.earlierLines;
         this.skips = options.leavesOutBadRows();
         this.isSettled = options.decision.isPresent();
     }
 
     boolean skips() {
         return skips;
+    }
+
+    /** Returns whether a line of a followed log that cannot be read is stored as text, with a warning. */
+    boolean keepsAsText() {
+        return isSettled && !skips;
+    }
+
+    /**
+     * Returns whether to read a line that release 0.12.0 took for a bad row. If that release has loaded the file beyond
+     * this line, its checkpoints know the file only with the old reading.
+     */
+    boolean appliesNewerRule(long line) {
+        hasAppliedNewerRule |= line > earlierLines;
+        return line > earlierLines;
+    }
+
+    boolean hasAppliedNewerRule() {
+        return hasAppliedNewerRule;
     }
 
     long count() {

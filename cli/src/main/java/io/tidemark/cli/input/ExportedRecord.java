@@ -82,7 +82,7 @@ public final class ExportedRecord {
         } catch (IllegalArgumentException e) {
             throw new BadRow(line, "a header, or data of the type BINARY, is not valid base64.");
         }
-        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true, partition, offset);
+        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true, partition, offset, false);
     }
 
     /** Only --keep-partitions needs this field, so another value makes no bad row. */

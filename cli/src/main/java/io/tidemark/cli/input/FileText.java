@@ -44,6 +44,8 @@ final class FileText extends Reader {
     private final Charset encoding;
     private final boolean passesUndecodable;
     private long line = 1;
+    private boolean isAfterCarriageReturn;
+    private boolean hasEnded;
     private long recordLine = 1;
     private long recordChars;
     private int separator = -1;
@@ -116,6 +118,11 @@ final class FileText extends Reader {
         separators = 0;
     }
 
+    /** Returns whether a read has met the end of the text. A reader of lines does so before a line without an end. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
     /** Refuses records with too many fields from now on. */
     void limitFields(char fieldSeparator) {
         separator = fieldSeparator;
@@ -124,6 +131,7 @@ final class FileText extends Reader {
     @Override
     public int read(char[] target, int offset, int length) throws IOException {
         int count = text.read(target, offset, length);
+        hasEnded = count < 0;
         check(new String(target, offset, Math.max(0, count)));
         recordChars += count;
         if (recordChars > MAX_RECORD_CHARS) {
@@ -144,16 +152,27 @@ final class FileText extends Reader {
     private void check(String chunk) {
         int undecodable = passesUndecodable ? -1 : chunk.indexOf(UNDECODABLE);
         // Zero bytes after the first line are data, as in a log after a crash.
-        if (line == 1 && (chunk.split("\n", 2)[0].indexOf(0) >= 0 || kindsOfControls(chunk) > MAX_KINDS_OF_CONTROLS)) {
+        if (line == 1
+                && (chunk.split("[\r\n]", 2)[0].indexOf(0) >= 0 || kindsOfControls(chunk) > MAX_KINDS_OF_CONTROLS)) {
             throw notText();
         }
-        String good = undecodable < 0 ? chunk : chunk.substring(0, undecodable);
-        for (int end = good.indexOf('\n'); end >= 0; end = good.indexOf('\n', end + 1)) {
-            line++;
-        }
+        countLines(undecodable < 0 ? chunk : chunk.substring(0, undecodable));
         if (undecodable >= 0) {
             throw notText();
         }
+    }
+
+    /** A line ends with CR, LF or both, as it does for the parsers. A chunk can end between the two. */
+    private void countLines(String chunk) {
+        for (int end = chunk.indexOf('\r'); end >= 0; end = chunk.indexOf('\r', end + 1)) {
+            line++;
+        }
+        for (int end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', end + 1)) {
+            if (end == 0 ? !isAfterCarriageReturn : chunk.charAt(end - 1) != '\r') {
+                line++;
+            }
+        }
+        isAfterCarriageReturn = chunk.endsWith("\r");
     }
 
     private static long kindsOfControls(String chunk) {

@@ -56,10 +56,11 @@ final class FormatDetector {
         if (log.timedLines().contains(first)
                 || TimeAdvice.resemblesDate(first, 0)
                 || Logfmt.isEntry(first)
+                || log.timedLines().stream().anyMatch(FormatDetector::isJsonLine)
                 || TableShape.of(beginning, InputFormat.CSV).columns() <= 1) {
             return true;
         }
-        TableShape shape = TableShape.of(beginning, table);
+        TableShape shape = table == InputFormat.TSV ? TableShape.ofTabs(beginning) : TableShape.of(beginning, table);
         if (log.timedLines().isEmpty()) {
             return !shape.isRegular() && log.lines().stream().anyMatch(FormatDetector::isJsonLine);
         }
@@ -71,12 +72,13 @@ final class FormatDetector {
                 || log.timedLines().stream().allMatch(MILLIS_AFTER_COMMA.asPredicate());
     }
 
-    /** A spreadsheet that saves "CSV" with tabs uses quotes. Other files with tabs do not. */
+    /** A spreadsheet that saves "CSV" with tabs uses quotes. For other files with tabs, {@link TabRows} decides. */
     private static InputFormat tableFormat(String name, String beginning) {
         TableShape withoutQuotes = TableShape.of(beginning, InputFormat.TSV);
-        boolean hasTabs = withoutQuotes.columns() > 1
-                && withoutQuotes.rows()
-                        >= TableShape.of(beginning, InputFormat.CSV).rows();
+        TableShape withQuotes = TableShape.of(beginning, InputFormat.CSV);
+        boolean hasTabs = (withoutQuotes.columns() > 1 && withoutQuotes.rows() >= withQuotes.rows())
+                || (withQuotes.columns() > 1
+                        && withQuotes.syntax().getDelimiterString().equals("\t"));
         return hasTabs && !name.endsWith(".csv") ? InputFormat.TSV : InputFormat.CSV;
     }
 }

@@ -52,6 +52,27 @@ public class InputException extends RuntimeException {
         }
     }
 
+    /** Thrown if some quotes of a file with tabs enclose a cell, and others are a part of the text. */
+    public static final class MixedQuotes extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        private final long firstLineWithQuote;
+
+        MixedQuotes(long line, long firstLineWithQuote) {
+            super(
+                    line,
+                    "a cell between tabs begins with a quote, but not all quotes"
+                            + (line == firstLineWithQuote ? "" : " from line " + firstLineWithQuote + " on")
+                            + " are valid CSV quoting. If quotes are ordinary text, give --format tsv. If they enclose"
+                            + " cells, close each, write a quote inside a cell twice, and give --format csv.");
+            this.firstLineWithQuote = firstLineWithQuote;
+        }
+
+        public long firstLineWithQuote() {
+            return firstLineWithQuote;
+        }
+    }
+
     /** Thrown if a record has two fields that can be its time. No later line decides that. */
     public static final class TwoTimes extends InputException {
         private static final long serialVersionUID = 1L;

@@ -63,13 +63,15 @@ public final class InputFile {
             BadRows badRows = new BadRows(options);
             TimeParser times = new TimeParser(options, source.clock(), reading, source.above(), badRows);
             // In a feed, a doubt joins a line of a log to its record. So each pass must raise it.
-            TimeAndKeyFields fields =
-                    new TimeAndKeyFields(options, times, badRows, checksRecords || source.format() == InputFormat.LOG);
+            TimeAndKeyFields fields = new TimeAndKeyFields(
+                    options,
+                    times,
+                    badRows,
+                    checksRecords || source.format() == InputFormat.LOG || options.decision.isPresent());
             String beginning = source.beginning();
             RecordParser parser = switch (source.format()) {
                 case CSV, TSV ->
-                    new TableParser(
-                            TableShape.of(beginning, source.format()), options, times.spellings(), fields, badRows);
+                    new TableParser(beginning, source.format(), options, times.spellings(), fields, badRows);
                 case JSONL, JSON ->
                     new JsonRecordParser(
                             source.format(),
@@ -77,8 +79,10 @@ public final class InputFile {
                             fields,
                             source.schemas(),
                             badRows,
-                            options.loadedUnfiltered);
-                case LOG -> new LogParser(beginning, options, times, fields, badRows);
+                            options.loadedUnfiltered,
+                            new TextAmongObjects(
+                                    first -> LogParser.ofTextBelow(first, options, times, fields, badRows), badRows));
+                case LOG -> LogParser.ofFile(beginning, options, times, fields, badRows);
             };
             return new Pass(times, badRows, fields, parser);
         }
@@ -203,6 +207,25 @@ public final class InputFile {
     /** Returns whether aborted records, or the headers or byte order marks of joined files, are left out. */
     public boolean isFiltered() {
         return firstPass.badRows().aborted() > 0 || firstPass.badRows().isJoined;
+    }
+
+    /** Returns whether it has read a line that release 0.12.0 took for a bad row. */
+    public boolean needsNewerRule() {
+        return firstPass.badRows().hasAppliedNewerRule();
+    }
+
+    /** Returns whether cells between tabs were read with the quoting of CSV, although no option says so. */
+    public boolean hasQuotedCellsBetweenTabs() {
+        return firstPass.parser() instanceof TableParser table && table.hasQuotedCellsBetweenTabs();
+    }
+
+    /** Returns whether an appended line of text can belong to the last record. */
+    public boolean acceptsText() {
+        return firstPass.parser().acceptsText();
+    }
+
+    public InputOptions options() {
+        return source.options();
     }
 
     /** Gives each checked record to the action. */

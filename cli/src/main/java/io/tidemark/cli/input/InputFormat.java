@@ -5,7 +5,7 @@ public enum InputFormat {
     /** Rows with a comma, semicolon, tab or bar between their fields. Fields can be in quotes. */
     CSV,
 
-    /** Rows with a tab between their fields. Quotes are ordinary text. */
+    /** Rows with a tab between their fields. As an option, it says that quotes are ordinary text. */
     TSV,
 
     /** One JSON object on each line. */

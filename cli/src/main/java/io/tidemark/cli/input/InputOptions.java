@@ -123,6 +123,44 @@ public final class InputOptions implements Cloneable {
     /** Among so many first records, aborted ones and repeated headers stay. An earlier release has loaded them. */
     long loadedUnfiltered;
 
+    /** So many first lines are read as release 0.12.0 has loaded them. See {@link BadRows#appliesNewerRule}. */
+    long earlierLines;
+
+    boolean isFollowed;
+
+    public InputOptions withEarlierLines(long lines) {
+        InputOptions copy = copy();
+        copy.earlierLines = lines;
+        return copy;
+    }
+
+    public long earlierLines() {
+        return earlierLines;
+    }
+
+    public InputOptions withFormat(InputFormat other) {
+        InputOptions copy = copy();
+        copy.format = Optional.of(other);
+        return copy;
+    }
+
+    public InputOptions withZone(ZoneId other) {
+        InputOptions copy = copy();
+        copy.zone = Optional.of(other);
+        return copy;
+    }
+
+    /** Returns the options for {@code load --follow}. */
+    public InputOptions followed() {
+        InputOptions copy = copy();
+        copy.isFollowed = true;
+        return copy;
+    }
+
+    public boolean isFollowed() {
+        return isFollowed;
+    }
+
     public InputOptions withUnfiltered(long records) {
         InputOptions copy = copy();
         copy.loadedUnfiltered = records;

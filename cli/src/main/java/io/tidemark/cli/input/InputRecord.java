@@ -12,14 +12,20 @@ import java.util.OptionalLong;
  * @param hasOwnTime false if the timestamp is the time of the load, and so differs in each pass
  * @param exportedPartition where the record was, if the file is an export of {@code tidemark read}
  * @param exportedOffset its offset in that partition
+ * @param isMixed whether its lines can be both JSON and text, which {@link MixedLines} stores as separate records
  */
 public record InputRecord(
-        long line, NewRecord record, boolean hasOwnTime, OptionalInt exportedPartition, OptionalLong exportedOffset) {
+        long line,
+        NewRecord record,
+        boolean hasOwnTime,
+        OptionalInt exportedPartition,
+        OptionalLong exportedOffset,
+        boolean isMixed) {
     /** What a record or header needs in memory, besides its content. It needs less in a batch. */
     private static final int OBJECT_BYTES = 150;
 
     public InputRecord(long line, NewRecord record, boolean hasOwnTime) {
-        this(line, record, hasOwnTime, OptionalInt.empty(), OptionalLong.empty());
+        this(line, record, hasOwnTime, OptionalInt.empty(), OptionalLong.empty(), false);
     }
 
     public long memoryBytes() {
@@ -54,6 +60,6 @@ public record InputRecord(
     }
 
     InputRecord with(NewRecord other) {
-        return new InputRecord(line, other, hasOwnTime, exportedPartition, exportedOffset);
+        return new InputRecord(line, other, hasOwnTime, exportedPartition, exportedOffset, isMixed);
     }
 }

@@ -17,6 +17,7 @@ import java.util.stream.LongStream;
  *
  * @param notes how the file was read, such as its time field, the zone, and the lines that were skipped
  * @param badRows the lines of a report that names and counts the rows which --skip-bad has left out
+ * @param records how many records the topic gets, after {@link MixedLines#split}
  * @param runsBackwards whether its times fall from record to record far more often than they rise
  * @param bytes the size of all keys, values and headers
  * @param largestRecordLine the line of the record with the most bytes
@@ -81,18 +82,20 @@ public record InputSummary(
 
         @Override
         public void accept(InputRecord input) {
-            long recordBytes = input.record().payloadBytes();
             long timeMs = input.record().timestampMs();
             if (timestamps.getCount() > 0) {
                 rises += timeMs > previousMs ? 1 : 0;
                 falls += timeMs < previousMs ? 1 : 0;
             }
             previousMs = timeMs;
-            timestamps.accept(timeMs);
-            bytes += recordBytes;
-            if (recordBytes > largestBytes) {
-                largestBytes = recordBytes;
-                largestLine = input.line();
+            for (InputRecord stored : MixedLines.split(input)) {
+                long recordBytes = stored.record().payloadBytes();
+                timestamps.accept(timeMs);
+                bytes += recordBytes;
+                if (recordBytes > largestBytes) {
+                    largestBytes = recordBytes;
+                    largestLine = input.line();
+                }
             }
             highestPartition =
                     Math.max(highestPartition, input.exportedPartition().orElse(-1));

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * Reads JSON objects. A line of a JSON Lines file is copied unchanged. Other objects lose only the white space between
- * their parts.
+ * their parts. Other lines of a JSON Lines file go to {@link TextAmongObjects}.
  */
 final class JsonRecordParser implements RecordParser {
     /** Python writes NaN and Infinity into its JSON. */
@@ -34,12 +34,22 @@ final class JsonRecordParser implements RecordParser {
 
     private static final int MAX_PREFIX_CHARS = 500;
 
+    private static final int MAX_BANNER_LINES = 1_000;
+
+    private record Line(long number, String text) {}
+
     private final InputFormat format;
     private final Optional<String> arrayField;
     private final TimeAndKeyFields fields;
     private final Optional<SchemaStep> schemas;
     private final BadRows badRows;
     private final long loadedUnfiltered;
+    private final boolean hasSubject;
+    private final TextAmongObjects otherLines;
+
+    /** The text above the first record. That record decides whether it is a banner, and gives it its time. */
+    private final List<Line> banner = new ArrayList<>();
+
     private boolean hasExports;
     private long goodRecords;
     private long keptAborted;
@@ -50,13 +60,22 @@ final class JsonRecordParser implements RecordParser {
             TimeAndKeyFields fields,
             Optional<SchemaStep> schemas,
             BadRows badRows,
-            long loadedUnfiltered) {
+            long loadedUnfiltered,
+            TextAmongObjects otherLines) {
+        this.otherLines = otherLines;
         this.format = format;
         this.arrayField = arrayField;
         this.fields = fields;
         this.schemas = schemas;
+        this.hasSubject = schemas.flatMap(SchemaStep::optionForJson).isPresent();
         this.loadedUnfiltered = loadedUnfiltered;
         this.badRows = badRows;
+    }
+
+    /** Returns whether the line begins with a brace and a quote. Node.js and Python print their objects differently. */
+    static boolean beginsLikeObject(String line) {
+        return line.startsWith("{\"")
+                || (line.startsWith("{") && line.substring(1).stripLeading().startsWith("\""));
     }
 
     /** Returns the fields if the line is one whole JSON object. */
@@ -84,11 +103,85 @@ final class JsonRecordParser implements RecordParser {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             line = badRows.unmarked(line);
             number++;
-            text.beginRecord(number + 1);
             if (!line.isBlank()) {
-                goodRecord(number, line.strip()).ifPresent(records);
+                takeLine(number, line, text.hasEnded(), records);
+            }
+            if (banner.isEmpty() && !otherLines.isOpen()) {
+                text.beginRecord(number + 1);
             }
         }
+        refuseBanner(records);
+        otherLines.finish(records);
+    }
+
+    /** A line without an end that begins with a brace can still become a JSON line, so it is never text. */
+    private void takeLine(long number, String line, boolean lacksEnd, Consumer<InputRecord> records)
+            throws IOException {
+        String json = line.strip();
+        boolean mayBeText = acceptsText() && !(json.startsWith("{") && (lacksEnd || !otherLines.hasObject()));
+        if (mayBeText && !beginsLikeObject(json)) {
+            takeText(number, line, records);
+            return;
+        }
+        Optional<InputRecord> record;
+        try {
+            record = encodedRecord(number, json);
+        } catch (BadRow e) {
+            boolean isInsideText = otherLines.isOpen() && Character.isWhitespace(line.charAt(0));
+            if (mayBeText && acceptsText() && (isInsideText || badRows.keepsAsText())) {
+                takeText(number, line, records);
+            } else {
+                badRows.add(e);
+            }
+            return;
+        }
+        if (record.isPresent()) {
+            otherLines.finish(records);
+            otherLines.continueBelow(json, record.get());
+            finishBanner(records);
+            records.accept(record.get());
+        }
+    }
+
+    private void takeText(long number, String line, Consumer<InputRecord> records) throws IOException {
+        if (otherLines.hasObject()) {
+            otherLines.add(number, line, records);
+            return;
+        }
+        banner.add(new Line(number, line));
+        if (banner.size() > MAX_BANNER_LINES) {
+            refuseBanner(records);
+        }
+    }
+
+    private void finishBanner(Consumer<InputRecord> records) throws IOException {
+        if (!acceptsText()) {
+            refuseBanner(records);
+        }
+        for (Line line : banner) {
+            otherLines.add(line.number(), line.text(), records);
+        }
+        otherLines.finish(records);
+        banner.clear();
+    }
+
+    /** Reads the lines as JSON, which makes each a bad row with its reason. */
+    private void refuseBanner(Consumer<InputRecord> records) throws IOException {
+        for (Line line : banner) {
+            goodRecord(line.number(), line.text().strip()).ifPresent(records);
+        }
+        banner.clear();
+    }
+
+    /** Text has no schema, and in an export it shows that the file is damaged. */
+    @Override
+    public boolean acceptsText() {
+        return format == InputFormat.JSONL && !hasExports && !hasSubject;
+    }
+
+    @Override
+    public Optional<InputRecord> openRecord() {
+        return otherLines.openRecord();
     }
 
     private void parseDocument(FileText text, Consumer<InputRecord> records) throws IOException {
@@ -152,18 +245,22 @@ final class JsonRecordParser implements RecordParser {
 
     private Optional<InputRecord> goodRecord(long line, String json) throws IOException {
         try {
-            badRows.requireText(line, json);
-            Map<RecordPart, SchemaStep.Decoded> decoded = new EnumMap<>(RecordPart.class);
-            Optional<InputRecord> good = record(line, json, decoded)
-                    .map(input -> schemas.map(
-                                    step -> input.with(step.apply(input, decoded, reason -> new BadRow(line, reason))))
-                            .orElse(input));
-            goodRecords += good.isPresent() ? 1 : 0;
-            return good;
+            return encodedRecord(line, json);
         } catch (BadRow e) {
             badRows.add(e);
             return Optional.empty();
         }
+    }
+
+    private Optional<InputRecord> encodedRecord(long line, String json) throws IOException {
+        badRows.requireText(line, json);
+        Map<RecordPart, SchemaStep.Decoded> decoded = new EnumMap<>(RecordPart.class);
+        Optional<InputRecord> good = record(line, json, decoded)
+                .map(input -> schemas.map(
+                                step -> input.with(step.apply(input, decoded, reason -> new BadRow(line, reason))))
+                        .orElse(input));
+        goodRecords += good.isPresent() ? 1 : 0;
+        return good;
     }
 
     /** Returns empty for a record of an aborted transaction. */
@@ -243,7 +340,9 @@ final class JsonRecordParser implements RecordParser {
     @Override
     public List<String> notes() {
         if (!hasExports) {
-            return fields.notes();
+            List<String> notes = new ArrayList<>(fields.notes());
+            otherLines.addNotes(notes);
+            return notes;
         }
         List<String> notes = new ArrayList<>(List.of("output of tidemark read, with keys, headers and times"));
         RecordParser.noteCount(notes, "aborted records that an earlier release has loaded as committed", keptAborted);

@@ -17,6 +17,7 @@ final class KeptRecords {
     private static final int OWN_TIME = 1;
     private static final int HAS_PARTITION = 2;
     private static final int HAS_OFFSET = 4;
+    private static final int MIXED = 8;
 
     private final Spool spool;
     private final long start;
@@ -51,7 +52,8 @@ final class KeptRecords {
             chunk.add(input.line());
             chunk.add((input.hasOwnTime() ? OWN_TIME : 0)
                     | (input.exportedPartition().isPresent() ? HAS_PARTITION : 0)
-                    | (input.exportedOffset().isPresent() ? HAS_OFFSET : 0));
+                    | (input.exportedOffset().isPresent() ? HAS_OFFSET : 0)
+                    | (input.isMixed() ? MIXED : 0));
             input.exportedPartition().ifPresent(chunk::add);
             input.exportedOffset().ifPresent(chunk::add);
             if (chunk.size() >= CHUNK_BYTES) {
@@ -97,7 +99,8 @@ final class KeptRecords {
                 record,
                 (flags & OWN_TIME) != 0,
                 (flags & HAS_PARTITION) != 0 ? OptionalInt.of((int) chunk.getLong()) : OptionalInt.empty(),
-                (flags & HAS_OFFSET) != 0 ? OptionalLong.of(chunk.getLong()) : OptionalLong.empty());
+                (flags & HAS_OFFSET) != 0 ? OptionalLong.of(chunk.getLong()) : OptionalLong.empty(),
+                (flags & MIXED) != 0);
         return input.hasOwnTime() ? input : input.withTimestamp(clock.millis());
     }
 }

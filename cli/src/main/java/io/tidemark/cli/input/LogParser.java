@@ -11,11 +11,14 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
  * Reads a log file. A line with a time begins a record, and lines without one belong to the record before. Lines above
- * the first time, such as a banner, belong to the first record.
+ * the first time, such as a banner, belong to the first record. If a JSON line has the time, the record is marked for
+ * {@link MixedLines}.
  */
 final class LogParser implements RecordParser {
     private static final int MAX_JOINED_LINES = 1_000;
@@ -40,6 +43,7 @@ final class LogParser implements RecordParser {
     private long lastLine;
     private long timestampMs;
     private boolean isInBadRow;
+    private boolean isBelowObject;
     private boolean hasSeenField;
     private boolean hasObjects;
     private boolean endsInsideTime;
@@ -48,22 +52,38 @@ final class LogParser implements RecordParser {
     private String firstOfBanner = "";
     private long bannerLines;
     private long joinedLines;
+    private long linesBesideObjects;
     private long headerLines;
     private long linesOfBadRows;
 
-    LogParser(String beginning, InputOptions options, TimeParser times, TimeAndKeyFields fields, BadRows badRows) {
-        this.fields = fields;
-        this.options = options;
-        this.times = times;
-        this.badRows = badRows;
-        this.layout = new LogLayout(beginning, options, times.spellings(), true);
-        if (layout.statesUtc()) {
-            times.assumeZone(ZoneOffset.UTC);
-        }
+    /** Returns the parser for a whole file. Its first lines show whether times have time zones. */
+    static LogParser ofFile(
+            String beginning, InputOptions options, TimeParser times, TimeAndKeyFields fields, BadRows badRows) {
+        LogLayout layout = new LogLayout(beginning, options, times.spellings(), true);
         times.spellings()
                 .zones()
                 .expectZones(options.asksFor(InputOptions.OtherTimes.SPLIT)
                         || options.decision.map(Decision::hasZones).orElseGet(layout::hasZones));
+        return new LogParser(layout, options, times, fields, badRows);
+    }
+
+    /** Returns the parser for the text in a file of JSON lines. It does not change how their times are read. */
+    static LogParser ofTextBelow(
+            String objectLine, InputOptions options, TimeParser times, TimeAndKeyFields fields, BadRows badRows) {
+        return new LogParser(
+                new LogLayout(objectLine, options, times.spellings(), true), options, times, fields, badRows);
+    }
+
+    private LogParser(
+            LogLayout layout, InputOptions options, TimeParser times, TimeAndKeyFields fields, BadRows badRows) {
+        this.fields = fields;
+        this.options = options;
+        this.times = times;
+        this.badRows = badRows;
+        this.layout = layout;
+        if (layout.statesUtc()) {
+            times.assumeZone(ZoneOffset.UTC);
+        }
         this.starts = new RecordStarts(options, times, layout, badRows);
         this.beside = new TextBesideTime(options, times, badRows);
         this.trial = options.trial.map(TrialOfLog::new);
@@ -97,6 +117,22 @@ final class LogParser implements RecordParser {
             throw TimeAndKeyFields.missing(options.time.get(), "--time");
         }
         finishRecord(records);
+    }
+
+    /** Begins a record for the text that follows a JSON line, which another parser has read. */
+    void beginTextBelow(String objectLine, InputRecord object, long number) {
+        timeLine = number;
+        timestampMs = object.record().timestampMs();
+        key = object.record().key();
+        unclearTimes = 0;
+        isInBadRow = false;
+        isBelowObject = true;
+        starts.continueBelow(objectLine, timestampMs);
+    }
+
+    /** Takes a line that is not blank, after {@link #beginTextBelow}. */
+    void takeText(long number, String raw, Consumer<InputRecord> records) {
+        take(number, raw, LinePlaces.visible(raw, options), records);
     }
 
     private void requireOneTimeKey() {
@@ -185,6 +221,11 @@ final class LogParser implements RecordParser {
     private void begin(long number, String line, long timeMs, Consumer<InputRecord> records) {
         finishRecord(records);
         append(number, line);
+        isBelowObject = options.readsObjects && JsonRecordParser.beginsLikeObject(line);
+        if (isBelowObject && timeLine == 0) {
+            linesBesideObjects += bannerLines;
+            bannerLines = 0;
+        }
         timeLine = number;
         timestampMs = timeMs;
         unclearTimes = 0;
@@ -215,6 +256,8 @@ final class LogParser implements RecordParser {
         append(number, line);
         if (timeLine == 0) {
             bannerLines++;
+        } else if (isBelowObject) {
+            linesBesideObjects++;
         } else {
             joinedLines++;
         }
@@ -237,7 +280,7 @@ final class LogParser implements RecordParser {
         return new InputException.NoTime(bannerStart, problem).withExample(firstOfBanner);
     }
 
-    private void finishRecord(Consumer<InputRecord> records) {
+    void finishRecord(Consumer<InputRecord> records) {
         Optional<InputRecord> record = openRecord();
         if (record.isPresent()) {
             records.accept(record.get());
@@ -251,12 +294,19 @@ final class LogParser implements RecordParser {
             return Optional.empty();
         }
         NewRecord record = new NewRecord(timestampMs, key, Optional.of(Bytes.utf8(value.toString())), List.of());
-        return Optional.of(new InputRecord(timeLine, record, !options.asksForNow()));
+        boolean isMixed = isBelowObject && value.indexOf("\n") >= 0;
+        return Optional.of(new InputRecord(
+                timeLine, record, !options.asksForNow(), OptionalInt.empty(), OptionalLong.empty(), isMixed));
     }
 
     @Override
     public boolean endsInsideTime() {
         return endsInsideTime;
+    }
+
+    @Override
+    public boolean acceptsText() {
+        return true;
     }
 
     boolean hasObjects() {
@@ -272,6 +322,7 @@ final class LogParser implements RecordParser {
         }
         RecordParser.noteCount(notes, "lines above the first time, joined to the first record", bannerLines);
         RecordParser.noteCount(notes, "lines without a time, joined to the record before", joinedLines);
+        RecordParser.noteCount(notes, "lines of text, in records with the time of a JSON line", linesBesideObjects);
         notes.addAll(starts.notes());
         beside.note().ifPresent(notes::add);
         RecordParser.noteCount(notes, "skipped header lines" + (layout.isFlowLog() ? "" : " with #"), headerLines);

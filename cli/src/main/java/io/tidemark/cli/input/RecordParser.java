@@ -19,6 +19,11 @@ interface RecordParser {
         return false;
     }
 
+    /** Returns whether a record can be lines of text, so that an appended line can belong to the last one. */
+    default boolean acceptsText() {
+        return false;
+    }
+
     /** Returns what the user should know about the pass, such as the time field and skipped lines. */
     List<String> notes();
 

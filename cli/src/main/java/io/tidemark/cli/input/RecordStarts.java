@@ -290,13 +290,25 @@ final class RecordStarts {
         if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLike(recordLine, banner.text()))) {
             badRows.doubt(timesElsewhere());
         }
+        noteRecord(timeMs);
+        if (number > LogLayout.SAMPLE_LINES) {
+            finish();
+        }
+    }
+
+    /** Notes a JSON line that is a record without any doubt, as in a file of JSON lines. */
+    void continueBelow(String objectLine, long timeMs) {
+        unconfirmed = Optional.empty();
+        suspects.clear();
+        recordLine = objectLine;
+        noteRecord(timeMs);
+    }
+
+    private void noteRecord(long timeMs) {
         recordMs = timeMs;
         minMs = Math.min(minMs, timeMs);
         maxMs = Math.max(maxMs, timeMs);
         records++;
-        if (number > LogLayout.SAMPLE_LINES) {
-            finish();
-        }
     }
 
     /** Returns whether the line is the beginning of a time like that of the last record, and nothing more. */

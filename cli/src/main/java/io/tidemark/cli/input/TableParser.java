@@ -18,14 +18,12 @@ import java.util.function.Consumer;
 import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a CSV or TSV file. Each row becomes a JSON object of strings, so that 00417 keeps its zeros. */
 final class TableParser implements RecordParser {
     private static final String WRONG_QUOTE = "a quote is not closed, or text follows it. Inside quotes, write a quote"
             + " twice. If quotes are ordinary text between tabs, give --format tsv.";
-
-    private static final String QUOTED_CELL = "a cell between tabs is in quotes. If they only enclose its text, as a"
-            + " spreadsheet writes them, give --format csv. If they belong to the text, give --format tsv.";
 
     private static final String NO_HEADER = "the first row has a time, so it is not a header. Name the columns with"
             + " --columns, or give --format log to keep each line as it is.";
@@ -35,11 +33,13 @@ final class TableParser implements RecordParser {
     private final TimeAndKeyFields fields;
     private final BadRows badRows;
     private final long loadedUnfiltered;
-    private final boolean doubtsQuotes;
+    private final boolean detectsQuoting;
+    private final boolean hasTimes;
 
     /** The header and the rows above it. Each file that was joined to this one repeats them. */
     private final Set<List<String>> topRows = new HashSet<>();
 
+    private @Nullable TabRows tabRows;
     private List<String> names;
     private boolean hasRecords;
     private long goodRecords;
@@ -49,24 +49,27 @@ final class TableParser implements RecordParser {
     private long emptyRows;
 
     TableParser(
-            TableShape shape, InputOptions options, TimeSpellings spellings, TimeAndKeyFields fields, BadRows badRows) {
-        this.shape = shape;
+            String beginning,
+            InputFormat format,
+            InputOptions options,
+            TimeSpellings spellings,
+            TimeAndKeyFields fields,
+            BadRows badRows) {
+        this.detectsQuoting = format == InputFormat.TSV && options.format.isEmpty();
+        this.shape = detectsQuoting ? TableShape.ofTabs(beginning) : TableShape.of(beginning, format);
         this.spellings = spellings;
         this.fields = fields;
         this.badRows = badRows;
         this.names = checkedNames(options.columns, "--columns has");
         this.loadedUnfiltered = options.loadedUnfiltered;
-        this.doubtsQuotes = options.format.isEmpty() && !shape.syntax().isQuoteCharacterSet();
+        this.hasTimes = !options.asksForNow();
         topRows.add(names);
     }
 
     @Override
     public void parse(FileText text, Consumer<InputRecord> records) throws IOException {
         text.limitFields(shape.syntax().getDelimiterString().charAt(0));
-        Reader rows = badRows.skips() && shape.syntax().isQuoteCharacterSet()
-                ? new WellQuotedRows(text, shape.syntax(), this::skipWrongQuote)
-                : text;
-        CSVParser parser = CSVParser.parse(rows, shape.syntax());
+        CSVParser parser = CSVParser.parse(rows(text), shape.syntax());
         long line = 1;
         try {
             for (CSVRecord row : parser) {
@@ -84,6 +87,17 @@ final class TableParser implements RecordParser {
             names.stream().filter(RecordStarts.MANY_DIGITS.asPredicate()).forEach(this::requireNoTime);
         }
         fields.finish();
+    }
+
+    private Reader rows(FileText text) {
+        if (detectsQuoting) {
+            tabRows = new TabRows(text, shape.syntax().getIgnoreSurroundingSpaces(), badRows);
+            return tabRows;
+        }
+        if (badRows.skips() && shape.syntax().isQuoteCharacterSet()) {
+            return new WellQuotedRows(text, shape.syntax(), this::skipWrongQuote);
+        }
+        return text;
     }
 
     /** Throws if this name may be a time in an unknown spelling. The header would then be a record that gets lost. */
@@ -109,17 +123,11 @@ final class TableParser implements RecordParser {
         emptyRows--;
     }
 
-    private static boolean isQuoted(String cell) {
-        return cell.length() > 1
-                && cell.startsWith("\"")
-                && cell.endsWith("\"")
-                && !cell.substring(1, cell.length() - 1).replace("\"\"", "").contains("\"");
+    boolean hasQuotedCellsBetweenTabs() {
+        return tabRows != null && tabRows.hasQuotedCells();
     }
 
     private Optional<InputRecord> take(long line, CSVRecord row) {
-        if (doubtsQuotes && row.stream().anyMatch(TableParser::isQuoted)) {
-            badRows.doubt(new InputException(line, QUOTED_CELL));
-        }
         if (row.get(0).isBlank() && row.stream().allMatch(String::isBlank)) {
             emptyRows++;
         } else if (names.isEmpty()) {
@@ -128,13 +136,15 @@ final class TableParser implements RecordParser {
         } else if (!hasRecords && isHeaderBesideColumns(row)) {
             titleRows++;
             topRows.add(row.get(0).startsWith("#") ? names : bare(row));
-        } else if (goodRecords >= loadedUnfiltered && repeatsTopRow(line, row)) {
+        } else if (goodRecords >= loadedUnfiltered && repeatsTopRow(row)) {
             badRows.isJoined = true;
             repeatedRows++;
+        } else if (goodRecords >= loadedUnfiltered && row.get(0).startsWith("\uFEFF")) {
+            return Optional.of(recordAfterMark(line, row));
         } else {
             hasRecords = true;
             try {
-                InputRecord record = record(line, row);
+                InputRecord record = record(line, row.toList());
                 goodRecords++;
                 return Optional.of(record);
             } catch (BadRow e) {
@@ -144,17 +154,37 @@ final class TableParser implements RecordParser {
         return Optional.empty();
     }
 
-    /** Throws if a byte order mark shows that another table begins. The name of an only column can be its value. */
-    private boolean repeatsTopRow(long line, CSVRecord row) {
+    /** The name of an only column can be its value, unless it follows a byte order mark. */
+    private boolean repeatsTopRow(CSVRecord row) {
         String first = row.get(0).strip();
         if (!row.get(0).startsWith("\uFEFF")) {
             return names.size() > 1 && topRows.stream().anyMatch(top -> top.contains(first) && top.equals(bare(row)));
         }
         String text = String.join("\0", bare(row));
-        if (topRows.stream().noneMatch(top -> String.join("\0", top).equalsIgnoreCase(text))) {
+        return topRows.stream().anyMatch(top -> String.join("\0", top).equalsIgnoreCase(text));
+    }
+
+    /**
+     * A byte order mark shows that another file begins, or that a program has appended rows. Only a time in the right
+     * column shows that the row belongs to this table.
+     */
+    private InputRecord recordAfterMark(long line, CSVRecord row) {
+        List<String> cells = new ArrayList<>(row.toList());
+        String first = cells.getFirst().replaceFirst("\uFEFF+", "");
+        boolean isQuoted = first.length() > 1 && first.startsWith("\"") && first.endsWith("\"");
+        if (!hasTimes || (first.startsWith("\"") && !isQuoted)) {
             throw new InputException.OtherFile(line);
         }
-        return true;
+        cells.set(0, isQuoted ? first.substring(1, first.length() - 1).replace("\"\"", "\"") : first);
+        try {
+            InputRecord record = record(line, cells);
+            badRows.isJoined = true;
+            hasRecords = true;
+            goodRecords++;
+            return record;
+        } catch (BadRow | InputException.TwoTimes _) {
+            throw new InputException.OtherFile(line);
+        }
     }
 
     /** After a byte order mark, the parser takes quotes for text. */
@@ -195,7 +225,15 @@ final class TableParser implements RecordParser {
         return names;
     }
 
-    private InputRecord record(long line, CSVRecord row) {
+    private InputRecord record(long line, List<String> row) {
+        if (row.size() < names.size() && shape.syntax().getDelimiterString().equals("\t")) {
+            // The row above may be the beginning of this one. So the message must not advise --skip-bad.
+            throw new BadRow(
+                    line,
+                    "the row has " + row.size() + " fields, but there are " + names.size() + " columns. A cell with a"
+                            + " line break must be in quotes, and --format tsv does not read those. Correct or remove the row.",
+                    false);
+        }
         if (row.size() != names.size()) {
             throw new BadRow(
                     line,
@@ -245,6 +283,9 @@ final class TableParser implements RecordParser {
         List<String> notes = new ArrayList<>(fields.notes());
         String separator = shape.syntax().getDelimiterString();
         notes.add("separator " + (separator.equals("\t") ? "tab" : InputException.quote(separator)));
+        if (hasQuotedCellsBetweenTabs()) {
+            notes.add("cells in quotes");
+        }
         RecordParser.noteCount(notes, "skipped rows above the header", titleRows);
         RecordParser.noteCount(notes, "skipped rows that repeat the header", repeatedRows);
         RecordParser.noteCount(notes, "skipped empty rows", emptyRows);

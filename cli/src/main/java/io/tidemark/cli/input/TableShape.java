@@ -38,6 +38,17 @@ record TableShape(CSVFormat syntax, int columns, long rows, int titleRows, boole
                 .orElseThrow();
     }
 
+    /** Returns the shape of a file with tabs that may have cells in quotes, as {@link TabRows} reads it. */
+    static TableShape ofTabs(String beginning) {
+        TableShape plain = of(beginning, InputFormat.TSV);
+        CSVFormat syntax = plain.syntax.builder().setQuote('"').get();
+        TableShape quoted = of(beginning, syntax);
+        boolean fitsQuotes = quoted.columns > 1 && (quoted.rows >= plain.rows || plain.columns <= 1);
+        return fitsQuotes
+                ? quoted
+                : new TableShape(syntax, plain.columns, plain.rows, plain.titleRows, plain.isRegular);
+    }
+
     /** If a space follows each separator of the header, such spaces are not part of the values. */
     private static CSVFormat withSpaces(String beginning, CSVFormat syntax) {
         String separator = syntax.getDelimiterString();

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 /** Makes records from rows or objects: finds the fields with the time and the key. Used for one pass. */
 final class TimeAndKeyFields {
     private static final List<String> CLOUD_TRAIL_FIELDS = List.of("eventVersion", "eventTime");
+    private static final Pattern TIME_OF_READ = Pattern.compile("[\\d-]{10} [\\d:.]{12}[-+]\\d\\d:\\d\\d");
     private static final Set<String> ZONE_FIELDS = Set.of(
             "tz", "zone", "timezone", "time_zone", "time zone", "offset", "utc_offset", "utc offset", "tz_offset");
     private static final Pattern OFFSET_FIELD = Pattern.compile("(?i)(?:tz|utc|gmt|time_?zone)[_ ]?offset.*");
@@ -159,6 +160,9 @@ final class TimeAndKeyFields {
         } else if (fields.keySet().containsAll(CLOUD_TRAIL_FIELDS)) {
             timeFields = List.of("eventTime");
             checksOtherFields = false;
+        } else if (isCsvOfRead(fields)) {
+            timeFields = List.of("time");
+            checksOtherFields = false;
         } else {
             timeFields = List.of(settledField
                     .filter(fields::containsKey)
@@ -168,6 +172,13 @@ final class TimeAndKeyFields {
                     .orElseThrow(() -> noTime(line, fields)));
         }
         timeFields.forEach(this::readZoneInName);
+    }
+
+    /** In the output of {@code read --format csv}, the first column is the timestamp, whatever the fields contain. */
+    private boolean isCsvOfRead(Map<String, String> fields) {
+        return fields.keySet().stream().limit(3).toList().equals(List.of("time", "partition", "offset"))
+                && TIME_OF_READ.matcher(fields.getOrDefault("time", "")).matches()
+                && options.timeFormat.isEmpty();
     }
 
     private static List<String> named(long line, List<String> names, Map<String, String> fields) {

@@ -22,11 +22,15 @@ import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Converts the times of one file to moments, from its first record to its last. Used for one pass. */
 final class TimeParser {
     private static final long EARLIEST_NUMBER_MS =
             Instant.parse("2001-01-01T00:00:00Z").toEpochMilli();
+    private static final long LATEST_FOLLOWED_NUMBER_MS =
+            Instant.parse("9999-12-31T00:00:00Z").toEpochMilli();
+    private static final Pattern COMPACT_DATE = Pattern.compile("20\\d\\d[01]\\d[0-3]\\d");
     private static final List<String> UNITS = List.of("seconds", "milliseconds", "microseconds", "nanoseconds");
     private static final Duration MAX_STEP_BACK_WITHOUT_YEAR = Duration.ofDays(7);
 
@@ -217,6 +221,7 @@ final class TimeParser {
     private long fromNumber(long line, WrittenTime time) {
         BigDecimal number = new BigDecimal(time.text());
         int index = unitOf(number)
+                .or(() -> unitOfFutureTime(line, number))
                 .orElseThrow(() -> bad(line, time, "is not between 2001 and now, in seconds or a finer unit.")
                         .withExample(time.text()));
         String name = UNITS.get(index);
@@ -236,6 +241,22 @@ final class TimeParser {
             }
             if (millis <= latestNumberMs) {
                 return Optional.of(i);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A wrong clock must not end a followed log. But a first time such as 20240309081502 needs --time-format. */
+    private Optional<Integer> unitOfFutureTime(long line, BigDecimal number) {
+        if (!options.isFollowed
+                || (unit.isEmpty()
+                        && COMPACT_DATE.matcher(number.toPlainString()).lookingAt())) {
+            return Optional.empty();
+        }
+        double millis = number.doubleValue() * 1_000;
+        for (int i = 0; i < UNITS.size() && millis >= EARLIEST_NUMBER_MS; i++, millis /= 1_000) {
+            if (millis < LATEST_FOLLOWED_NUMBER_MS) {
+                return badRows.appliesNewerRule(line) ? Optional.of(i) : Optional.empty();
             }
         }
         return Optional.empty();
@@ -299,6 +320,7 @@ final class TimeParser {
         return spellings
                 .zones()
                 .resolve(name, local)
+                .or(() -> onlyMeaning(line, time, name, local))
                 .orElseThrow(() -> new TimeDoubt(
                         line,
                         time.text(),
@@ -308,6 +330,15 @@ final class TimeParser {
                                         .map(id -> ", such as --zone " + id)
                                         .orElse("")
                                 + ". With --ignore-beside-time, only --zone counts."));
+    }
+
+    /** With --time-format, an abbreviation needs no --zone if all zones that use it agree, as they do on SGT. */
+    private Optional<ZoneId> onlyMeaning(long line, Calendar time, String abbreviation, LocalDateTime local) {
+        if (time.form() != Form.PATTERN || !ZoneAbbreviations.isAdded(abbreviation)) {
+            return Optional.empty();
+        }
+        Optional<ZoneId> meaning = spellings.zones().onlyMeaning(abbreviation, local);
+        return meaning.isPresent() && badRows.appliesNewerRule(line) ? meaning : Optional.empty();
     }
 
     private LocalDate date(long line, Calendar time) {

@@ -7,6 +7,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -94,6 +95,7 @@ final class ZoneSpellings {
 
     private final ZoneId own;
     private final ZoneAbbreviations ownNames;
+    private final Map<String, List<ZoneSpellings>> usersByAbbreviation = new HashMap<>();
     private final Matcher zone = ZONE.matcher("");
     private final Matcher nearby = ZONE_NEARBY.matcher("");
     private final Matcher unknown = UNKNOWN_ZONE.matcher("");
@@ -261,6 +263,22 @@ final class ZoneSpellings {
         return savings > 0 && (ownNames.has(name) || ownNames.has(usual))
                 ? Optional.of(ZoneOffset.ofTotalSeconds(winter.getTotalSeconds() + savings))
                 : Optional.empty();
+    }
+
+    /** Returns the offset of an abbreviation at this time, if it is the same in all zones that use it. */
+    Optional<ZoneId> onlyMeaning(String name, LocalDateTime local) {
+        List<ZoneSpellings> zones = usersByAbbreviation.computeIfAbsent(
+                name,
+                _ -> ZoneId.getAvailableZoneIds().stream()
+                        .map(ZoneId::of)
+                        .filter(user -> ZoneAbbreviations.of(user).has(name))
+                        .map(ZoneSpellings::new)
+                        .toList());
+        List<ZoneId> offsets = zones.stream()
+                .flatMap(user -> user.ownOffset(name, local).stream())
+                .distinct()
+                .toList();
+        return offsets.size() == 1 ? Optional.of(offsets.getFirst()) : Optional.empty();
     }
 
     /** Returns a zone that has this abbreviation. */

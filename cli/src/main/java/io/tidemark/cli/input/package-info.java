@@ -6,7 +6,7 @@
  * three steps: {@code TimeAndKeyFields} or {@code LinePlaces} finds it, {@code TimeSpellings} reads it as a
  * {@code WrittenTime}, and {@code TimeParser} makes it a moment. In a log, {@code RecordStarts} and
  * {@code TextBesideTime} raise the doubts. {@code TimeAdvice} finds the options for the messages, and
- * {@code InputFile} tries them.
+ * {@code InputFile} tries them. Where JSON lines and text are mixed, {@code MixedLines} gives the records to store.
  */
 @NullMarked
 package io.tidemark.cli.input;

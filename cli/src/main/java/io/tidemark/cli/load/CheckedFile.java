@@ -40,6 +40,10 @@ record CheckedFile(
         return content.firstUndatedTime().isPresent();
     }
 
+    boolean isFollowed() {
+        return content.options().isFollowed();
+    }
+
     InputSummary summary() {
         return content.summary();
     }

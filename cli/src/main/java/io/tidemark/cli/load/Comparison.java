@@ -21,6 +21,7 @@ final class Comparison {
     private final boolean isNameKnown;
     private final RecordHashes hashes;
     private Optional<Part> loaded = Optional.empty();
+    private Optional<InputRecord> loadedEnd = Optional.empty();
     private InputSummary.Builder newRecords = new InputSummary.Builder();
     private long firstTimestampMs;
     private boolean beginsWithNamesake;
@@ -55,6 +56,27 @@ final class Comparison {
         return history.isFinished(file.hashes().all())
                 ? file.hashes().count()
                 : of(file, history).loaded.map(part -> part.to().records()).orElse(0L);
+    }
+
+    /** Returns the last line of the file that the checkpoints know, or 0. */
+    static long loadedLines(CheckedFile file, LoadHistory history) {
+        return history.isFinished(file.hashes().all())
+                ? lastLineOf(file.hashes().last())
+                : of(file, history).loadedEnd.map(Comparison::lastLineOf).orElse(0L);
+    }
+
+    private static long lastLineOf(InputRecord record) {
+        return record.line()
+                + record.value().utf8().chars().filter(each -> each == '\n').count();
+    }
+
+    /** Returns whether the file is a loaded one, or begins with one that no load has continued. */
+    static boolean continuesAnEnd(CheckedFile file, LoadHistory history) {
+        return history.isFinished(file.hashes().all()) || of(file, history).continuesAnEnd();
+    }
+
+    private boolean continuesAnEnd() {
+        return loaded.isPresent() && history.childCount(loaded.map(Part::to)) == 0;
     }
 
     /** Of two parts with the same number of records, the later one has a longer last value. */
@@ -101,8 +123,7 @@ final class Comparison {
         newRecords.accept(record);
         Part.Producer producer = wholeFiles.isEmpty() ? null : wholeFiles.get(hashes.all());
         if (producer != null) {
-            beginsWith(Part.of(
-                    Optional.empty(), hashes, LastValue.Growth.of(file.summary().format(), true), producer));
+            beginsWith(Part.of(Optional.empty(), hashes, LastValue.Growth.of(file.content(), true), producer));
         }
         for (Part part : endingHere) {
             if (part.to().matches(hashes)) {
@@ -114,6 +135,7 @@ final class Comparison {
 
     private void beginsWith(Part part) {
         loaded = Optional.of(part);
+        loadedEnd = Optional.of(part.to().last().before(hashes.last()));
         beginsWithNamesake |= loaded.equals(namesake);
         newRecords = new InputSummary.Builder();
         part.to().last().gain(hashes.last()).ifPresent(newRecords);
@@ -206,9 +228,8 @@ final class Comparison {
             return loaded.isEmpty() && isNameKnown;
         }
         // Older notes have no path. The logs of two machines can have one name, and some equal lines.
-        boolean continuesAnEnd = loaded.isPresent() && history.childCount(loaded.map(Part::to)) == 0;
         return !beginsWithNamesake
-                && !continuesAnEnd
+                && !continuesAnEnd()
                 && (overlapsNamesake || namesake.get().sharesBeginningWith(file.hashes()));
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.MixedLines;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
@@ -85,6 +86,10 @@ final class DoubledRecords {
             long timeMs = input.record().timestampMs();
             if (found.isEmpty() && timeMs >= rest.minTimestampMs() && timeMs <= rest.maxTimestampMs()) {
                 add(input, number > loaded);
+                // The topic can have a mixed entry whole, from release 0.12.0, or in its separate records.
+                if (input.isMixed()) {
+                    MixedLines.split(input).forEach(stored -> add(stored, number > loaded));
+                }
             }
         });
         compareChunk();
@@ -122,7 +127,7 @@ final class DoubledRecords {
     }
 
     private void compareChunk() {
-        if (!newLines.isEmpty()) {
+        if (found.isEmpty() && !newLines.isEmpty()) {
             found = search(times.first(), times.last(), stored -> {
                 if (!times.contains(stored.timestampMs())) {
                     return Optional.empty();

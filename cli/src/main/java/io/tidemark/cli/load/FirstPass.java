@@ -1,7 +1,6 @@
 package io.tidemark.cli.load;
 
 import io.tidemark.cli.client.Progress;
-import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.Decision;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFile;
@@ -111,7 +110,8 @@ record FirstPass(
                     .filter(checked -> checked.summary().format() == InputFormat.JSON)
                     .or(() -> LineEnds.startOfOpenQuote(file.firstBytes(wholeLines))
                             .flatMap(wholeRows -> tryCheck(file, wholeRows, true))
-                            .filter(checked -> checked.summary().format() == InputFormat.CSV))
+                            .filter(checked -> List.of(InputFormat.CSV, InputFormat.TSV)
+                                    .contains(checked.summary().format())))
                     .orElseThrow(() -> e);
         }
     }
@@ -141,40 +141,9 @@ record FirstPass(
         }
     }
 
-    /** A log keeps the records that an earlier release has made of its JSON objects. Others would be written again. */
     private CheckedFile check(SourceFile file, long size, boolean isLineEnd) {
-        CheckedFile checked;
-        try {
-            checked = checkDated(file, size, isLineEnd);
-        } catch (InputException.OtherFile e) {
-            try {
-                checked = withLoadedUnfiltered(file, size, isLineEnd);
-            } catch (InputException other) {
-                throw other.line() > e.line() ? other : e;
-            }
-        }
-        if (checked.content().usesMachineZone()) {
-            ZoneOption.requireMachineZone();
-        }
-        List<InputOptions> readings = checked.content().isLogWithObjects() ? options.asEarlierReleases() : List.of();
-        // With --again, the user wants what the new options give.
-        for (InputOptions earlier : readings.stream().limit(again ? 1 : 2).toList()) {
-            checked = Comparison.furtherLoaded(
-                    checked, history, () -> with(earlier).checkDated(file, size, isLineEnd));
-        }
-        return checked.content().isFiltered() && !history.isEmpty()
-                ? Comparison.furtherLoaded(checked, history, () -> withLoadedUnfiltered(file, size, isLineEnd))
-                : checked;
-    }
-
-    /**
-     * Up to release 0.9.0, a load wrote the aborted records of an export too, and up to 0.11.0 the headers and marks of
-     * joined files. Its notes know the file only with them, so they stay as far as that load has come.
-     */
-    private CheckedFile withLoadedUnfiltered(SourceFile file, long size, boolean isLineEnd) {
-        CheckedFile whole = with(options.withUnfiltered(Long.MAX_VALUE)).checkDated(file, size, isLineEnd);
-        long loaded = Comparison.loadedRecords(whole, history);
-        return with(options.withUnfiltered(loaded)).checkDated(file, size, isLineEnd);
+        return new FirstReading(reading -> with(reading).checkDated(file, size, isLineEnd), history, again)
+                .find(options);
     }
 
     /** If the times have no year or no date, a file that was loaded before must get the same ones again. */
@@ -241,7 +210,7 @@ record FirstPass(
                         content,
                         content.summary().hashes(),
                         size,
-                        LastValue.Growth.of(content.summary().format(), isLineEnd),
+                        LastValue.Growth.of(content, isLineEnd),
                         options.start(),
                         ofFile.choices())
                 .asKnownTo(history);

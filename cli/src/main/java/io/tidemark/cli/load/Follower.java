@@ -102,6 +102,7 @@ final class Follower {
         while (!attempt(() -> loadEnded(file))) {
             pace.sleep(POLL);
         }
+        loader.futureTimes().reportRest();
     }
 
     /** Returns whether the step has succeeded. Throws unless another attempt can succeed. */
@@ -153,8 +154,8 @@ final class Follower {
             return Optional.empty();
         } catch (InputException e) {
             boolean hasOnlyBadRows = isSettled && e instanceof InputException.BadRow;
-            boolean isFinal =
-                    e instanceof InputException.TwoTimes || (isSettled && e instanceof InputException.RefusedRow);
+            boolean isRefused = e instanceof InputException.RefusedRow || e instanceof InputException.MixedQuotes;
+            boolean isFinal = e instanceof InputException.TwoTimes || (isSettled && isRefused);
             if (!(file.isYoung() || hasOnlyBadRows) || isFinal) {
                 throw e;
             }
@@ -203,6 +204,7 @@ final class Follower {
     /** Pauses, and returns false if the file will get no more lines. */
     private boolean awaitMore(SourceFile file) {
         pace.sleep(POLL);
+        loader.futureTimes().reportIfDue();
         if (pace.hasPassed(LOOK_FOR_ROTATED, lookedAt) && !file.isReplaced()) {
             loadRotated(Optional.of(file));
         }

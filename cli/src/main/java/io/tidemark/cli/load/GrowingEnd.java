@@ -169,7 +169,7 @@ final class GrowingEnd {
         collected.forEach(builder);
         InputSummary summary = builder.build(file.summary().format(), List.of(), List.of());
         FirstPass.requireFitsRequest(summary);
-        loader.requireKept(summary);
+        loader.requireKept(file, summary);
         return summary;
     }
 }

@@ -3,7 +3,7 @@ package io.tidemark.cli.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.cli.input.InputFormat;
+import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.common.Bytes;
@@ -33,9 +33,11 @@ record LastValue(Growth growth, Beginning whole, Beginning stem) {
         /** It is a row without an end, so its last field may grow. */
         OPEN_ROW;
 
-        static Growth of(InputFormat format, boolean endsWithWholeLine) {
-            return switch (format) {
-                case LOG -> endsWithWholeLine ? LINES : OPEN_LINE;
+        static Growth of(InputFile file, boolean endsWithWholeLine) {
+            if (file.acceptsText()) {
+                return endsWithWholeLine ? LINES : OPEN_LINE;
+            }
+            return switch (file.summary().format()) {
                 case CSV, TSV -> endsWithWholeLine ? NONE : OPEN_ROW;
                 default -> NONE;
             };

@@ -136,8 +136,15 @@ public final class LoadCommand implements Callable<Integer> {
         Optional<ApiClient> api = dryRun ? Optional.empty() : Optional.of(connection.connect());
         // A dry run has no second pass, and a feed would hold the disk space forever.
         Spool spool = dryRun || follow ? Spool.none() : Spool.temporary();
-        FirstPass firstPass =
-                new FirstPass(input, schemas(api), again, new LoadHistory(), pace, report, spool, List.of());
+        FirstPass firstPass = new FirstPass(
+                follow ? input.followed() : input,
+                schemas(api),
+                again,
+                new LoadHistory(),
+                pace,
+                report,
+                spool,
+                List.of());
         List<SourceFile> opened = new ArrayList<>();
         try (spool) {
             if (api.isEmpty()) {

@@ -48,6 +48,9 @@ final class LoadHistory {
     static final Map<RecordPart, String> SCHEMA_FIELDS =
             Map.of(RecordPart.VALUE, "schema", RecordPart.KEY, "key_schema");
 
+    /** The field of a checkpoint that says how many lines of its file are read as release 0.12.0 has loaded them. */
+    static final String EARLIER_LINES = "earlier_lines";
+
     /** The parent of the first part of each file. */
     private static final String ROOT = "";
 
@@ -63,6 +66,7 @@ final class LoadHistory {
 
     private final Map<String, Instant> firstSeen = new HashMap<>();
     private final Map<String, EncodedFile> encodedFiles = new HashMap<>();
+    private final Set<Long> earlierLines = new HashSet<>();
     private UndatedLogs undated = new UndatedLogs();
     private ObjectNode offsets = JsonNodeFactory.instance.objectNode();
 
@@ -262,7 +266,7 @@ final class LoadHistory {
     void clear() {
         List.of(parts, wholeFiles, children, lastLoads, firstSeen, encodedFiles, outerNotes)
                 .forEach(Map::clear);
-        List.of(finished, continued, loadedNames, cut, marks).forEach(Collection::clear);
+        List.of(finished, continued, loadedNames, cut, marks, earlierLines).forEach(Collection::clear);
         undated = new UndatedLogs();
         offsets = offsets.objectNode();
         isFromSummary = false;
@@ -335,6 +339,9 @@ final class LoadHistory {
                 .filter(note::has)
                 .map(field -> FileEncoder.Choice.decode(note.path(field)))
                 .forEach(choice -> encodedFiles.put(choice.beginning(), new EncodedFile(choice.schemaId(), hash)));
+        if (note.has(EARLIER_LINES)) {
+            earlierLines.add(note.path(EARLIER_LINES).asLong());
+        }
         if (note.has("undated")) {
             undated.take(
                     note.path("undated"),
@@ -424,6 +431,11 @@ final class LoadHistory {
 
     LoadedOffsets offsets() {
         return new LoadedOffsets(offsets);
+    }
+
+    /** Returns the values of {@link #EARLIER_LINES} of all files. */
+    Set<Long> earlierLines() {
+        return Set.copyOf(earlierLines);
     }
 
     UndatedLogs undated() {

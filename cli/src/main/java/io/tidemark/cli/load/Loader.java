@@ -30,6 +30,7 @@ final class Loader {
     private final Partitioning partitioning;
     private final FileSchemas.OfCommand schemas;
     private final DeletedRecords deleted;
+    private final FutureTimes futureTimes;
     private final Pace pace;
     private final Report report;
 
@@ -90,12 +91,17 @@ final class Loader {
         this.partitioning = partitioning;
         this.schemas = schemas;
         this.deleted = new DeletedRecords(api, topic);
+        this.futureTimes = new FutureTimes(pace, report);
         this.pace = pace;
         this.report = report;
     }
 
     LoadNotes notes() {
         return notes;
+    }
+
+    FutureTimes futureTimes() {
+        return futureTimes;
     }
 
     /** Throws if the file must not be loaded. Returns empty if the notes show at once that all its records are stored. */
@@ -113,7 +119,8 @@ final class Loader {
         if (!again
                 && comparison.repeatsNamesake()
                 && !history.offsets().areBefore(comparison.newRecords())
-                && !isOlderCopy(file, comparison)) {
+                && !isOlderCopy(file, comparison)
+                && !isPipeOfOtherHost(file)) {
             String cause = comparison.isNamesakeOfOlderRelease()
                     ? " by an older release. That file had other content or options, or that release has misread its"
                             + " times. In the last case, load it into a new topic."
@@ -125,8 +132,36 @@ final class Loader {
                             ? ""
                             : " If each file is a new snapshot, give --equal-rows new."));
         }
-        requireKept(comparison.newRecords());
+        requireKept(file, comparison.newRecords());
         return Optional.of(comparison);
+    }
+
+    /** All pipes have one name. If the topic has exactly one record of this pipe, it is no edited form of the last. */
+    private boolean isPipeOfOtherHost(CheckedFile file) {
+        if (!file.source().isPipe()
+                || file.summary().isExport()
+                || !file.hashes().first().hasOwnTime()) {
+            return false;
+        }
+        Optional<Long> shared = storedLine(file, 0);
+        return shared.isPresent() && storedLine(file, shared.get()).isEmpty();
+    }
+
+    /** Returns a line of the file, other than the given one, whose record the topic has. */
+    private Optional<Long> storedLine(CheckedFile file, long except) {
+        Consumer<CheckedFile.RecordSink> others = sink -> file.read((number, record) -> {
+            if (record.line() != except) {
+                sink.accept(number, record);
+            }
+        });
+        return new DoubledRecords(
+                        api,
+                        topic,
+                        record -> schemas.encode(record, file.schemas()),
+                        false,
+                        _ -> false,
+                        DoubledRecords.CHUNK_RECORDS)
+                .find(others, 0, file.summary());
     }
 
     /** A snapshot has hashes of its own, so a comparison misses it, and goes on from an earlier file. */
@@ -161,7 +196,7 @@ final class Loader {
 
     /** Prints the result of {@link #load}. */
     void reportWritten(CheckedFile file, boolean namesFile, long written) {
-        if (written == 0 && file.hashes().count() > 0) {
+        if (written < file.summary().records()) {
             try {
                 deleted.noteFor(file.asKnownTo(history).hashes(), history).ifPresent(report::print);
             } catch (CommandFailure e) {
@@ -276,10 +311,10 @@ final class Loader {
         return comparison.loaded().isPresent() || isOlderCopy(file, comparison);
     }
 
-    void requireKept(InputSummary records) {
+    void requireKept(CheckedFile file, InputSummary records) {
         if (records.records() > 0) {
             partitioning.requireFits(records, topic.partitions());
-            topic.requireKeeps(records, pace.now());
+            topic.requireKeeps(records, futureTimes.newestStoredMs(file, records), pace.now());
         }
     }
 
@@ -337,12 +372,11 @@ final class Loader {
         return true;
     }
 
-    /** The notes know only files. The records of an export, a pipe, or a topic without notes can have come in other ways. */
+    /** Checkpoints know only files. The records of an export, or of a topic without any, can have come in other ways. */
     Optional<Long> doubledLine(
             CheckedFile file, Consumer<CheckedFile.RecordSink> records, long loaded, InputSummary rest) {
-        boolean lacksNotes = history.isEmpty() || file.source().isPipe();
         boolean mayBeStored = rest.isExport()
-                || (lacksNotes && !hasNewRows && file.hashes().first().hasOwnTime());
+                || (history.isEmpty() && !hasNewRows && file.hashes().first().hasOwnTime());
         if (again || !mayBeStored) {
             return Optional.empty();
         }
@@ -395,6 +429,9 @@ final class Loader {
         if (records.hasPlaces()) {
             note.set("offsets", history.offsets().noteFor(part, records));
         }
+        if (file.content().options().earlierLines() > 0) {
+            note.put(LoadHistory.EARLIER_LINES, file.content().options().earlierLines());
+        }
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
         file.schemas().forEach((encoded, schema) -> note.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
         notes.write(note);
@@ -410,12 +447,13 @@ final class Loader {
         Part.Producer next = ownProducer
                 .filter(producer -> isOwnProducerIdle && producer.epoch() < Short.MAX_VALUE - 1)
                 .map(producer -> new Part.Producer(
-                        producer.id(), (short) (producer.epoch() + 1), ends, producer.keepsPartitions()))
+                        producer.id(), (short) (producer.epoch() + 1), ends, producer.keepsPartitions(), true))
                 .orElseGet(() -> new Part.Producer(
                         ProducerIds.newUnregistered(new SecureRandom()),
                         (short) 0,
                         ends,
-                        partitioning == Partitioning.AS_EXPORTED));
+                        partitioning == Partitioning.AS_EXPORTED,
+                        true));
         ownProducer = Optional.of(next);
         isOwnProducerIdle = false;
         return next;
@@ -443,18 +481,28 @@ final class Loader {
      * @param records gives the records of the file to a sink; at least those of the part
      */
     long write(CheckedFile file, Part part, Consumer<CheckedFile.RecordSink> records) {
+        futureTimes.beginPart();
         try (BatchSender sender = new BatchSender(api, topic, part.producer(), pace.clock())) {
             records.accept((number, record) -> part.share(number, record).ifPresent(share -> {
                 part.from()
                         .filter(from -> from.records() == number)
-                        .ifPresent(from -> report.grown(
-                                file.source().path(), share.line(), from.last().growth()));
+                        .ifPresent(from -> warnOfGrowth(file, share, from.last().growth()));
                 warnIfMoved(file, part.producer(), number, share);
-                sender.add(number, share);
+                for (InputRecord stored : part.producer().stored(share)) {
+                    sender.add(number, futureTimes.corrected(file, stored));
+                }
             }));
             long written = sender.finish();
+            futureTimes.finishPart(written);
             isOwnProducerIdle |= ownProducer.equals(Optional.of(part.producer()));
             return written;
+        }
+    }
+
+    /** Text below a JSON line is a record of its own in any case. */
+    private void warnOfGrowth(CheckedFile file, InputRecord gain, LastValue.Growth growth) {
+        if (!gain.isMixed() || growth != LastValue.Growth.LINES) {
+            report.grown(file.source().path(), gain.line(), growth);
         }
     }
 

@@ -41,9 +41,11 @@ final class OlderCopy {
 
     private void expect(long number, InputRecord record) {
         partitionOfLast = part.producer().partitionOf(number, record);
-        NewRecord content = record.record();
-        expected.computeIfAbsent(partitionOfLast, partition -> new RecordHashes())
-                .add(withoutTime(content.key(), content.value(), content.headers()));
+        for (InputRecord stored : part.producer().stored(record)) {
+            NewRecord content = stored.record();
+            expected.computeIfAbsent(partitionOfLast, partition -> new RecordHashes())
+                    .add(withoutTime(content.key(), content.value(), content.headers()));
+        }
     }
 
     /** The hashes of the notes cover the times. Here they are left out, because a time can be that of the load. */

@@ -1,16 +1,16 @@
 package io.tidemark.cli.load;
 
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.MachineZone;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.function.Consumer;
 
 /** The time of a load: how it reads the clock, and how it waits. */
 record Pace(Clock clock, Consumer<Duration> sleeper) {
     static Pace real() {
-        return new Pace(Clock.system(ZoneId.systemDefault()), Pace::sleepReally);
+        return new Pace(Clock.system(MachineZone.orGuess()), Pace::sleepReally);
     }
 
     private static void sleepReally(Duration pause) {

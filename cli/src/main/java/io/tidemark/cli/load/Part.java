@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.MixedLines;
 import io.tidemark.cli.input.RecordHashes;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,14 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
      *
      * @param startOffsets where each partition ended before the first record. Partitions that were added later get none.
      * @param keepsPartitions whether the part was begun with --keep-partitions
+     * @param splitsMixedLines false up to release 0.12.0, which stored a JSON line and the text around it as one record
      */
-    record Producer(long id, short epoch, List<Long> startOffsets, boolean keepsPartitions) {
+    record Producer(long id, short epoch, List<Long> startOffsets, boolean keepsPartitions, boolean splitsMixedLines) {
+        /** Returns what is stored for a record of the file. Each run must count the same records in a partition. */
+        List<InputRecord> stored(InputRecord input) {
+            return splitsMixedLines ? MixedLines.split(input) : List.of(input);
+        }
+
         /** Each run must choose the same partition, so only the record and its number decide. */
         int partitionOf(long number, InputRecord input) {
             int partitions = startOffsets.size();
@@ -45,7 +52,8 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
                             .valueStream()
                             .map(JsonNode::asLong)
                             .toList(),
-                    note.path("keeps_partitions").asBoolean());
+                    note.path("keeps_partitions").asBoolean(),
+                    note.path("splits_mixed_lines").asBoolean());
         }
     }
 
@@ -101,6 +109,9 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
         producer.startOffsets().forEach(note.putArray("start_offsets")::add);
         if (producer.keepsPartitions()) {
             note.put("keeps_partitions", true);
+        }
+        if (producer.splitsMixedLines()) {
+            note.put("splits_mixed_lines", true);
         }
         return note;
     }

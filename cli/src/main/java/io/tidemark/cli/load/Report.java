@@ -75,7 +75,7 @@ record Report(PrintWriter out, PrintWriter err) {
 
     void written(CheckedFile file, boolean namesFile, String topic, long written) {
         String prefix = namesFile ? SourceFile.label(file.source().path()) + ": " : "";
-        long records = file.hashes().count();
+        long records = file.summary().records();
         print(prefix + "Wrote " + count(written) + " to " + topic + "."
                 + (written >= records ? "" : " Already loaded: " + count(records - written) + "."));
     }

@@ -90,7 +90,7 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     }
 
     /** Throws if the topic would expire, compact, restamp or reject a record of the file. */
-    void requireKeeps(InputSummary file, Instant now) {
+    void requireKeeps(InputSummary file, long newestMs, Instant now) {
         long ageMs = now.toEpochMilli() - file.minTimestampMs();
         long retentionMs = number("retention.ms");
         long retentionBytes = number("retention.bytes");
@@ -119,7 +119,7 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
                 "reject old records",
                 "message.timestamp.before.max.ms" + any);
         refuseIf(
-                file.maxTimestampMs() - now.toEpochMilli() > number(FUTURE_LIMIT),
+                newestMs - now.toEpochMilli() > number(FUTURE_LIMIT),
                 "reject records from the future",
                 FUTURE_LIMIT + any);
         refuseIf(

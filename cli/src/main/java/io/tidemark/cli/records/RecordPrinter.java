@@ -102,6 +102,7 @@ final class RecordPrinter {
             List<String> names = fields.stream()
                     .map(String::strip)
                     .map(Condition::textOf)
+                    .map(this::columnName)
                     .distinct()
                     .toList();
             if (names.contains("") || (!names.isEmpty() && format == Format.VALUE)) {
@@ -111,6 +112,12 @@ final class RecordPrinter {
             }
             ZoneId zone = format == Format.TABLE || format == Format.CSV ? times.zone() : ZoneOffset.UTC;
             return new RecordPrinter(Output.of(spec), format, names, zone, Terminal.showsOutput());
+        }
+
+        /** A field with the name of one of the first three columns gets its full path, such as value.time. */
+        private String columnName(String field) {
+            boolean collides = format == Format.CSV && field.matches("(?i)time|partition|offset");
+            return collides ? Condition.fullPath(field) : field;
         }
     }
 

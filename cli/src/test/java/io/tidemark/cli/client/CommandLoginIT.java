@@ -172,10 +172,19 @@ class CommandLoginIT {
         String certificate = Files.readString(new TestCertificates(directory).ca());
         Path file = directory.resolve("saved.pem");
 
-        Files.writeString(file, certificate + Files.readString(directory.resolve("ca.key")));
-        assertFails("has a private key", "TIDEMARK_CA", file.toString());
         Files.writeString(file, certificate.substring(0, 200));
         assertFails("is cut off or damaged", "TIDEMARK_CA", file.toString());
+    }
+
+    @Test
+    void authorityInOneFileWithAKeyIsTrusted(@TempDir Path directory) throws IOException {
+        String certificate = Files.readString(Path.of(ca));
+        String key = Files.readString(new TestCertificates(directory).ca().resolveSibling("ca.key"));
+
+        for (String saved : List.of(certificate + key, key + certificate)) {
+            Path file = Files.writeString(directory.resolve("saved.pem"), saved);
+            assertThat(connect("TIDEMARK_CA", file.toString()).list("/topics")).hasSize(2);
+        }
     }
 
     @Test

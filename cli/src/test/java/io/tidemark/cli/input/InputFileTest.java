@@ -134,6 +134,8 @@ class InputFileTest {
     @ParameterizedTest
     @CsvSource({
         "SGT, Asia/Singapore, 2024-03-09T00:15:00Z",
+        "SGT, UTC, 2024-03-09T00:15:00Z",
+        "BRT, UTC, 2024-03-09T11:15:00Z",
         "AMT, Asia/Yerevan, 2024-03-09T04:15:00Z",
         "AMT, America/Manaus, 2024-03-09T12:15:00Z",
         "CET, UTC, 2024-03-09T07:15:00Z"
@@ -175,7 +177,6 @@ class InputFileTest {
             a.csv   | (2024年3月9日T081502),1                     | line 1: the first row has a time
             a       | (2024年3月9日T081502) a~(2024年3月9日T081503) b, c | --format log
             a.jsonl | {"t":"2024-03-09"}~{"t":                  | line 2: this is not valid JSON
-            a.jsonl | {"t":"2024-03-09"}~7                      | line 2: "7" is not a JSON object
             a.json  | [{"t":"2024-03-09"},~{"t":"2024-03-09"}   | line 2: this is not valid JSON
             a.json  | {"rows":[{"t":"2024-03-09"}]}             | If the records are in "rows", name it with --records
             a.log   | starting~stopping                         | line 1: "starting" does not begin with a time
@@ -327,28 +328,30 @@ class InputFileTest {
                 .hasMessageContaining("--key");
     }
 
-    @Test
-    void quotesInATsvFileAreText() throws IOException {
-        assertThat(records(check(write("a.tsv", "2024-03-09\t\"a\n"), "--columns=t,v")))
-                .containsExactly("2024-03-09T00:00:00Z - {\"t\":\"2024-03-09\",\"v\":\"\\\"a\"}");
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void wrongEncodingNamesItsLineWithAnyLineEnd(String end) throws IOException {
+        // Rows of an odd length let some buffer end between CR and LF.
+        String text = "t,v" + end + ("2024-03-09,abcd" + end).repeat(70_000) + "2024-03-09,K\u00f6ln" + end;
+        Path file = Files.writeString(directory.resolve("a.csv"), text, StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> check(file)).hasMessageStartingWith("line 70002: this is not UTF-8");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--time=t", "--skip-bad"})
-    void cellInQuotesBetweenTabsNeedsTheFormat(String option) throws IOException {
-        Path file =
-                write("a.txt", "t\tv\n" + "2024-03-09\t\"a\" or \"b\"\n".repeat(2) + "2024-03-09\t\"27\"\" wide\"\n");
-        Path quoted = write("b.txt", "t\tv\n2024-03-09\t\"27\"\" wide\"\n");
+    @Test
+    void timeOfTheRecordCountsInACsvExportWithFurtherTimes() throws IOException {
+        Path file = write(
+                "a.csv", "time,partition,offset,value.time\n2024-03-09 09:15:00.000+01:00,0,0,2020-01-01T00:00Z\n");
 
-        assertThatThrownBy(() -> check(file, option)).hasMessageContainingAll("line 4", "--format csv", "--format tsv");
-        assertThat(records(check(quoted, "--format=csv")))
-                .singleElement()
-                .asString()
-                .endsWith("\"27\\\" wide\"}");
-        assertThat(records(check(quoted, "--format=tsv")))
-                .singleElement()
-                .asString()
-                .endsWith("\"\\\"27\\\"\\\" wide\\\"\"}");
+        assertThat(records(check(file))).singleElement().asString().startsWith("2024-03-09T08:15:00Z");
+    }
+
+    @Test
+    void abbreviationWithSeveralMeaningsInAPatternNeedsTheZone() throws IOException {
+        Path file = write("a.log", "09.03.2024 08:15 AMT started");
+
+        assertThatThrownBy(() -> check(file, "--time-format=d.M.y H:m z", "--zone=UTC"))
+                .hasMessageContaining("can mean several zones");
     }
 
     @Test

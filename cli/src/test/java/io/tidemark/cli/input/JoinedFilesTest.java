@@ -39,6 +39,7 @@ class JoinedFilesTest {
                 Arguments.of("a.csv", " time ;id\r" + ROW.replace('\n', '\r').replace(',', ';'), "--time=now"),
                 Arguments.of("a.csv", "sep=,\nOrders,\ntime,id\n" + ROW, "--time=now"),
                 Arguments.of("a.tsv", ("time,id\n" + ROW).replace(',', '\t'), "--time=now"),
+                Arguments.of("a.tsv", ("\"time\",\"id\"\n" + ROW).replace(',', '\t'), "--time=now"),
                 Arguments.of("a.jsonl", OBJECT + "\n", ""),
                 Arguments.of("a.jsonl", OBJECT + "\r", "--skip-bad"),
                 Arguments.of("a.log", "2024-03-09 08:15:00 started\n  at here\n", ""));
@@ -73,6 +74,20 @@ class JoinedFilesTest {
 
         assertThatThrownBy(() -> records("a.csv", table, "")).hasMessageStartingWith("line 3: ");
         assertThat(records("a.csv", table, "--skip-bad")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ROW, "\"2024-03-09T08:15:00Z\",\"1\"\n"})
+    void appendedRowWithAMarkAndATimeIsARecord(String row) throws IOException {
+        assertThat(records("a.csv", "time,id\n" + ROW + MARK + row, ""))
+                .isEqualTo(records("a.csv", "time,id\n" + ROW + ROW, ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id,time\n", "time,id,note\n", "1,2024-03-09T08:15:00Z\n"})
+    void markedRowWithoutATimeInItsColumnIsRefused(String row) {
+        assertThatThrownBy(() -> records("a.csv", "time,id\n" + ROW + MARK + row + ROW, "--skip-bad"))
+                .hasMessageStartingWith("line 3: another file");
     }
 
     @Test

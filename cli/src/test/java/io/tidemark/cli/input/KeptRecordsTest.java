@@ -170,7 +170,8 @@ class KeptRecordsTest {
                 new NewRecord(random.nextInt(1_000) - 1, anyBytes(random), anyBytes(random), headers),
                 true,
                 random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(random.nextInt(3)),
-                random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextLong()));
+                random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextLong()),
+                random.nextBoolean());
     }
 
     /** Some are missing, some are empty, and some are larger than a chunk. */

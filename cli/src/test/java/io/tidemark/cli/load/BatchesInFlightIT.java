@@ -41,7 +41,7 @@ class BatchesInFlightIT {
     void createTopicAndProducer(@TempDir Path directory) {
         rig = new LoadRig(SERVER.url(), directory, 1);
         JsonNode answer = rig.api().json(ApiCall.json("POST", "/producers", JsonNodeFactory.instance.objectNode()));
-        producer = new Part.Producer(answer.path("producer_id").asLong(), (short) 0, List.of(0L), false);
+        producer = new Part.Producer(answer.path("producer_id").asLong(), (short) 0, List.of(0L), false, false);
     }
 
     @Test

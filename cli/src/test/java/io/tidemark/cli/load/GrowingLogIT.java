@@ -546,18 +546,15 @@ class GrowingLogIT {
         String part = "\uFEFF2024-03-09T08:15:00Z,a#\n2024-03-09T08:15:01Z,b#\n";
         String loaded = part.replace('#', '1') + part.replace('#', '2');
         rig.append("all.csv", loaded);
-        assertThat(rig.load("all.csv", "--columns=time,id").err()).contains("line 3: another file");
         rig.loadAsEarlierReleases(load);
         assertThat(rig.load(load).out()).contains("Wrote 0 records");
 
         String grown = loaded + "2024-03-09T08:15:02Z,c2\n";
-        rig.overwrite("all.csv", grown + part.replace('#', '3'));
+        rig.overwrite("all.csv", grown + "\uFEFFid,time\n");
         assertThat(rig.load(load).err()).contains("line 6: another file", "Split the file before this line");
 
-        rig.overwrite("all.csv", grown);
-        rig.overwrite("rest.csv", part.replace('#', '3'));
-        assertThat(rig.load(load).out()).contains("Wrote 1 record");
-        assertThat(rig.load("rest.csv", "--columns=time,id").out()).contains("Wrote 2 records");
+        rig.overwrite("all.csv", grown + part.replace('#', '3'));
+        assertThat(rig.load(load).out()).contains("Wrote 3 records");
         assertThat(rig.values()).hasSize(6).doesNotHaveDuplicates();
     }
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loads what {@code read} has exported from another server. In JSON, ' stands for ". */
@@ -395,17 +396,15 @@ final class LoadExportIT {
         assertThat(target.values()).containsExactly("tea", "rice");
     }
 
-    @Test
-    void pipeOfValuesWithAStoredLineIsRefused() {
-        List<CommandResult> runs = Stream.of("123", "24")
-                .map(digits ->
-                        digits.replaceAll("\\d", "2024-03-09T08:15:0$0Z tea\n").getBytes(UTF_8))
-                .map(text -> CommandResult.withInput(
-                        text, () -> CommandResult.of("load", target.topic(), "-", "--url=" + targetServer.url())))
-                .toList();
+    /** Each word is a line, and its digit is its second. */
+    @ParameterizedTest
+    @CsvSource({"1d 2b 4e, 6", "1d 2b 3e, 6", "1d 2e 3c, 6", "1a 2d 3e, 6", "3c 4d 5e, 6", "2b 3c 4d, 3"})
+    void pipeMayShareOneLineWithThePipeOfAnotherHost(String second, int stored) {
+        for (String words : List.of("1a 2b 3c", second)) {
+            pipe(target.topic(), words.replaceAll("(\\d)(\\w) ?", "2024-03-09T08:15:0$1Z host $2\n"));
+        }
 
-        assertThat(runs.get(1).err()).contains("already has the record of line 1", "--again");
-        assertThat(target.records()).hasSize(3);
+        assertThat(target.records()).hasSize(stored);
     }
 
     @Test

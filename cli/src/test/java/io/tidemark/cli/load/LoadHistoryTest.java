@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LoadHistoryTest {
-    private static final Part.Producer PRODUCER = new Part.Producer(1000, (short) 2, List.of(5L, 0L), false);
+    private static final Part.Producer PRODUCER = new Part.Producer(1000, (short) 2, List.of(5L, 0L), false, false);
 
     private static final String GOLDEN_NOTE = """
         {"from": {

@@ -219,8 +219,8 @@ class NoteSummaryIT {
         NewRecord record =
                 new NewRecord(TIME.toEpochMilli(), Optional.empty(), Optional.of(Bytes.utf8(line(number))), List.of());
         hashes.add(new InputRecord(number, record, true));
-        Part part =
-                Part.of(from, hashes, LastValue.Growth.LINES, new Part.Producer(1, (short) number, List.of(0L), false));
+        Part part = Part.of(
+                from, hashes, LastValue.Growth.LINES, new Part.Producer(1, (short) number, List.of(0L), false, false));
         ObjectNode note = history.beginNote(part, LOG, LoadHistory.STILL_GROWING, TIME);
         history.take(note);
         return note.put("topic_id", topic.id()).toString();

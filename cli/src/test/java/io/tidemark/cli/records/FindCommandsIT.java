@@ -123,6 +123,15 @@ class FindCommandsIT {
     }
 
     @Test
+    void fieldWithTheNameOfAFixedColumnGetsItsFullPath() {
+        run("write twice {'time':'noon','Offset':7,'city':'Oslo'}");
+
+        assertThat(String.join("\n", run("read twice --fields time,Offset,city,value.time --format csv")))
+                .startsWith("time,partition,offset,value.time,value.Offset,city\n")
+                .endsWith(",0,0,noon,7,Oslo");
+    }
+
+    @Test
     void fieldsKeepTheirSpellingAndTheirNamesStayText() {
         run("write odd {'=a,b':'@x','n':1.50e3,'a.b':{'c':[1,\n2]},'l':[{'k':true},{'k':null}],'\\u001b':'\\u001b'}");
         String read = "read odd --fields '=a,b',n,a.b.c,l.k,none --format ";

@@ -147,6 +147,20 @@ class TypedRangesIT {
 
     @ParameterizedTest
     @Exhaustive
+    @CsvSource({":$PWD/localtime, 14:00", "GMT+2, 18:00"})
+    void tzWithAFileOrAPosixOffsetIsReadAsOtherProgramsReadIt(String zone, String inUtc, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        Files.createSymbolicLink(directory.resolve("localtime"), Path.of("/usr/share/zoneinfo/Europe/Berlin"));
+        Files.writeString(directory.resolve("local.csv"), "time,n\n2024-05-01 16:00,1\n");
+
+        CommandResult result = CommandProcess.run(
+                directory, SERVER.url().toString(), "TZ=" + zone + " tidemark load other local.csv --dry-run");
+
+        assertThat(result.out()).as(result.err()).contains("from 2024-05-01T" + inUtc);
+    }
+
+    @ParameterizedTest
+    @Exhaustive
     @ValueSource(strings = {"Europe/Berln", "CET-1CEST", "Etc/GMT+15"})
     void tzThatJavaWouldMisreadStoresNothing(String zone, @TempDir Path directory)
             throws IOException, InterruptedException {

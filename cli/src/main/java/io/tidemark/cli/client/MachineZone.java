@@ -1,0 +1,112 @@
+package io.tidemark.cli.client;
+
+import io.tidemark.topic.ZoneNames;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The time zone of this machine. If {@code TZ} is not a name that Java knows, Java takes one offset from GMT for the
+ * whole year, and it gives {@code GMT+2} the wrong sign. So this class reads such values itself.
+ */
+public final class MachineZone {
+    /** In POSIX, the offset is what must be added to get UTC. So JST-9 is nine hours ahead of UTC. */
+    private static final Pattern POSIX_OFFSET =
+            Pattern.compile("(?:[A-Za-z]{3,}|<[-+\\w]+>)([-+]?)(\\d{1,2})(?::(\\d\\d))?(?::(\\d\\d))?");
+
+    private static final Pattern NAME_IN_PATH = Pattern.compile(".*/zoneinfo[^/]*/(?:posix/|right/)?(.+)");
+    private static final Path DATABASE = Path.of("/usr/share/zoneinfo");
+    private static final int MAX_LINKS = 40;
+
+    private static final String VARIABLE = System.getenv().getOrDefault("TZ", "");
+    private static final Optional<ZoneId> ZONE = find();
+
+    private MachineZone() {}
+
+    /** Returns the time zone, or throws if it is not known. */
+    public static ZoneId require() {
+        return ZONE.orElseThrow(() -> new CommandFailure("TZ is " + VARIABLE + ", which is not the name or the file of"
+                + " a time zone that Java knows. Set it to a name, or add an option such as --zone Europe/Berlin."));
+    }
+
+    /** Returns the time zone, or Java's guess. Call {@link #require} as soon as a result depends on it. */
+    public static ZoneId orGuess() {
+        return ZONE.orElseGet(ZoneId::systemDefault);
+    }
+
+    private static Optional<ZoneId> find() {
+        ZoneId ofJava = ZoneId.systemDefault();
+        return VARIABLE.isEmpty() || !ofJava.getId().startsWith("GMT") ? Optional.of(ofJava) : of(VARIABLE, DATABASE);
+    }
+
+    /** @param database the directory with the file of each time zone */
+    static Optional<ZoneId> of(String variable, Path database) {
+        String value = variable.replaceFirst("^:", "");
+        try {
+            if (value.startsWith("/")) {
+                return ofFile(Path.of(value), database);
+            }
+            Matcher posix = POSIX_OFFSET.matcher(value);
+            if (posix.matches()) {
+                int seconds = number(posix, 2) * 3_600 + number(posix, 3) * 60 + number(posix, 4);
+                int ahead = posix.group(1).equals("-") ? seconds : -seconds;
+                return Optional.of(ZoneId.ofOffset("GMT", ZoneOffset.ofTotalSeconds(ahead)));
+            }
+            return value.isEmpty() ? Optional.of(ZoneOffset.UTC) : named(value);
+        } catch (DateTimeException | IOException | UncheckedIOException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static int number(Matcher match, int group) {
+        return Integer.parseInt(Objects.requireNonNullElse(match.group(group), "0"));
+    }
+
+    /** An offset alone, such as +02:00, is no name. Other programs take it for UTC. */
+    private static Optional<ZoneId> named(String name) {
+        boolean isKnown = ZoneId.getAvailableZoneIds().stream().anyMatch(name::equalsIgnoreCase);
+        return isKnown ? Optional.of(ZoneNames.find(name)) : Optional.empty();
+    }
+
+    private static Optional<ZoneId> ofFile(Path file, Path database) throws IOException {
+        Path target = file;
+        for (int links = 0; links < MAX_LINKS; links++) {
+            Matcher name = NAME_IN_PATH.matcher(target.toString());
+            Optional<ZoneId> zone = name.matches() ? named(name.group(1)) : Optional.empty();
+            if (zone.isPresent()) {
+                return zone;
+            }
+            if (!Files.isSymbolicLink(target)) {
+                break;
+            }
+            target = target.resolveSibling(Files.readSymbolicLink(target));
+        }
+        if (Files.notExists(file) && file.endsWith("etc/localtime")) {
+            // A container without time zone data is in UTC.
+            return Optional.of(ZoneOffset.UTC);
+        }
+        return ofCopy(file, database);
+    }
+
+    /** The file can be a copy, as it is if a container mounts that of its host. */
+    private static Optional<ZoneId> ofCopy(Path file, Path database) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return Optional.empty();
+        }
+        for (String name : ZoneId.getAvailableZoneIds().stream().sorted().toList()) {
+            Path original = database.resolve(name);
+            if (Files.isRegularFile(original) && Files.mismatch(original, file) < 0) {
+                return Optional.of(ZoneId.of(name));
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,66 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.common.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Separates the JSON lines of a log entry from the text around them, such as a banner or a stack trace.
+ *
+ * <p>This happens only when the entry is written. Checkpoints hash the whole entry, as those of earlier releases do, so
+ * each release can continue the files of the others. An unfinished load must get the same records from its next run, so
+ * these rules must not change.
+ */
+public final class MixedLines {
+    /** A service can print only text for hours. That must not add up to a record that the topic refuses. */
+    private static final int MAX_TEXT_LINES = 1_000;
+
+    private static final int MAX_TEXT_CHARS = 250_000;
+
+    private final InputRecord entry;
+    private final List<InputRecord> records = new ArrayList<>();
+    private final List<String> text = new ArrayList<>();
+    private long textChars;
+
+    private MixedLines(InputRecord entry) {
+        this.entry = entry;
+    }
+
+    /** Returns the records to store for an entry. All have its time and key. */
+    public static List<InputRecord> split(InputRecord entry) {
+        if (!entry.isMixed()) {
+            return List.of(entry);
+        }
+        MixedLines lines = new MixedLines(entry);
+        entry.value().utf8().lines().forEach(lines::take);
+        lines.finishText();
+        return lines.records;
+    }
+
+    private void take(String line) {
+        if (JsonRecordParser.beginsLikeObject(line)
+                && JsonRecordParser.fieldsOf(line).isPresent()) {
+            finishText();
+            records.add(entry.withValue(Bytes.utf8(line)));
+            return;
+        }
+        if (text.size() == MAX_TEXT_LINES || textChars + line.length() > MAX_TEXT_CHARS) {
+            finishText();
+        }
+        if (!text.isEmpty() || !line.isEmpty()) {
+            text.add(line);
+            textChars += line.length();
+        }
+    }
+
+    private void finishText() {
+        while (!text.isEmpty() && text.getLast().isEmpty()) {
+            text.removeLast();
+        }
+        if (!text.isEmpty()) {
+            records.add(entry.withValue(Bytes.utf8(String.join("\n", text))));
+        }
+        text.clear();
+        textChars = 0;
+    }
+}

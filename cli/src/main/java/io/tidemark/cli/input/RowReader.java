@@ -1,0 +1,41 @@
+package io.tidemark.cli.input;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Reader;
+
+/** Gives a CSV parser one row at a time, so that it never waits for the next row of a followed file. */
+abstract class RowReader extends Reader {
+    /** A field with more lines or characters is taken for a quote that is not closed. */
+    static final int MAX_ROW_LINES = 10_000;
+
+    static final int MAX_ROW_CHARS = 4_400_000;
+
+    final BufferedReader source;
+    private String row = "";
+    private int position;
+
+    RowReader(Reader source) {
+        this.source = new BufferedReader(source);
+    }
+
+    /** Returns the row with its line end, or nothing at the end of the file. */
+    abstract String nextRow() throws IOException;
+
+    @Override
+    public int read(char[] target, int offset, int length) throws IOException {
+        if (position == row.length()) {
+            row = nextRow();
+            position = 0;
+        }
+        int count = Math.min(length, row.length() - position);
+        row.getChars(position, position + count, target, offset);
+        position += count;
+        return row.isEmpty() ? -1 : count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        source.close();
+    }
+}
