@@ -18,7 +18,7 @@ from collections import Counter
 import model
 import rig
 from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, THROTTLE, Tunnel, unreliable
-from rig import COMMANDS, DRIVERS, HOST, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
+from rig import COMMANDS, DRIVERS, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
 
 tearDownModule = rig.tearDownModule
 Model = model.Model
@@ -1003,8 +1003,7 @@ class Reading(Case):
 
         self.work(stop_after=1)
 
-        # The changelog names this limit of the last release: its new queues deliver aborted records.
-        self.assertEqual((self.texts(), self.handled()), (["sound"], ["aborted" if HOST == "release" else "sound"]))
+        self.assertEqual((self.texts(), self.handled()), (["sound"], ["sound"]))
         self.assertEqual(self.texts(query={"read_committed": False}), ["aborted", "sound"])
 
     def test_read_says_what_an_open_transaction_holds_back_and_does_not_warn(self):
@@ -1223,7 +1222,7 @@ class Reading(Case):
         self.write_minutes(10, 30, 20)
 
         self.assertEqual(self.do("offsets_at", time=at(15)), [1, None])
-        self.assertEqual(len(self.proxy.requests), 4 if rig.HOST == "release" else 2)
+        self.assertEqual(len(self.proxy.requests), 2)
         # As a number, the API takes this time for seconds.
         self.assertEqual(self.do("offsets_at", time="1971-01-01"), [0, None])
         self.proxy.fate = lambda request: FORBIDDEN if request.path.endswith("offsets:list") else PASS

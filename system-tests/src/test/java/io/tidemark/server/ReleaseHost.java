@@ -26,10 +26,14 @@ final class ReleaseHost implements AutoCloseable {
     private URI url;
     private volatile HttpApiClient api;
 
-    /** A build of Tidemark. */
-    record Release(String classPath) {
+    /**
+     * A build of Tidemark.
+     *
+     * @param sources the root of its source tree
+     */
+    record Release(String classPath, Path sources) {
         static Release today() {
-            return new Release(System.getProperty("java.class.path"));
+            return new Release(System.getProperty("java.class.path"), Path.of(".."));
         }
 
         static Release last() throws IOException, InterruptedException {
@@ -47,7 +51,7 @@ final class ReleaseHost implements AutoCloseable {
             // The folder is the last line, after the messages of a build.
             List<String> lines = output.lines().toList();
             String built = lines.getLast() + "/server/target/local";
-            return new Release(String.join(File.pathSeparator, built + "/*", built + "/lib/*", "target/test-classes"));
+            return new Release(String.join(File.pathSeparator, built + "/*", built + "/lib/*"), Path.of(lines.getLast()));
         }
 
         /** Starts a command of this release on the stores. */
@@ -60,10 +64,20 @@ final class ReleaseHost implements AutoCloseable {
         }
 
         ServerProcess run(Class<?> main, String... arguments) throws IOException {
+            return launch(main.getName(), arguments);
+        }
+
+        /** The deliverer uses internal classes, so each release runs its own. */
+        ServerProcess runDeliverer(String... arguments) throws IOException {
+            Path source = sources.resolve("system-tests/src/test/java/io/tidemark/server/SubscriptionDeliverer.java");
+            return launch(source.toString(), arguments);
+        }
+
+        private ServerProcess launch(String classOrSource, String... arguments) throws IOException {
             String java =
                     Path.of(System.getProperty("java.home"), "bin", "java").toString();
             List<String> command = new ArrayList<>(List.of(
-                    java, "-Xmx768m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath, main.getName()));
+                    java, "-Xmx768m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath, classOrSource));
             command.addAll(List.of(arguments));
             return ServerProcess.run(command);
         }
@@ -80,8 +94,7 @@ final class ReleaseHost implements AutoCloseable {
         server = next.command(stores, "server --port 0 --kafka-port " + kafkaPort + " --advertise " + broker());
         url = server.url();
         api = new HttpApiClient(url);
-        deliverer = next.run(
-                SubscriptionDeliverer.class,
+        deliverer = next.runDeliverer(
                 stores.endpoint().orElseThrow().toString(),
                 stores.table(),
                 stores.bucket(),

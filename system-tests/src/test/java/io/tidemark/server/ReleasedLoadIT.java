@@ -54,7 +54,7 @@ final class ReleasedLoadIT {
     }
 
     @Test
-    void exportsOfTheLastReleaseGoOnAndAnEqualOneFromOtherOffsetsNeedsAnAnswer() throws Exception {
+    void exportsOfTheLastReleaseContinueAndEqualRecordsFromOtherOffsetsAreWritten() throws Exception {
         Release today = Release.today();
         String data = directory.resolve("data").toString();
         try (ServerProcess server = today.run(Main.class, "server", "--data", data, "--port=0", "--kafka-port=0")) {
@@ -64,11 +64,7 @@ final class ReleasedLoadIT {
             assertThat(run(Release.last(), url, "load", "copy", export(0, 4))).contains("Wrote 1 record");
 
             run(Release.last(), url, "load", "mirror", export(0, 2));
-            try (ServerProcess command = today.run(Main.class, "load", "mirror", export(2, 4), "--url=" + url)) {
-                assertThat(command.status()).isOne();
-                assertThat(command.errors()).contains("--equal-rows new");
-            }
-            run(today, url, "load", "mirror", export(2, 4), "--equal-rows=new", "--again");
+            assertThat(run(today, url, "load", "mirror", export(2, 4))).contains("Wrote 2 records");
             assertThat(run(today, url, "read", "mirror").lines()).hasSize(4);
         }
     }

@@ -33,8 +33,5 @@ final class Polling {
         if (!last.path("state").asText().matches("PAUSED|DONE")) {
             throw new CommandFailure("Somebody has ended the pause meanwhile.");
         }
-        if (!last.has("is_calling")) {
-            throw new CommandFailure("Paused, but a call may run for six more minutes. The API is too old to say.");
-        }
     }
 }

@@ -101,17 +101,15 @@ final class DeliveryCommandsIT {
         assertThat(run(seek + "latest").err()).contains("skips 2 records");
     }
 
-    /** The proxy renames the fields that the API of 0.11.0 does not know. */
+    /** The proxy renames two fields, so that the API treats them like fields of a later release. */
     @Test
     void olderApiMovesNothingAndIsNamedAsTheCause() throws IOException {
         run("topics create older");
         run("subscriptions create older s" + option);
         run("queues create older older-q");
-        run("queues set-function older older-q" + option);
         run("groups seek older-g older --to earliest");
         try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
             older.rewrite(text -> text.replaceAll("\"(validate_only|allow)\"", "\"$1_later\""));
-            older.rewriteAnswers(text -> text.replace("is_calling", "unknown"));
 
             for (String line : List.of(
                     "subscriptions seek older s --to -1h",
@@ -119,9 +117,6 @@ final class DeliveryCommandsIT {
                     "groups seek older-g older --offset 0",
                     "topics configure older segment.ms=1d")) {
                 assertThat(failure(line, older)).as(line).contains("The API is older than this command");
-            }
-            for (String line : List.of("subscriptions pause older s", "queues pause older older-q")) {
-                assertThat(failure(line, older)).as(line).contains("Paused, but a call may run");
             }
         }
     }
