@@ -24,3 +24,15 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/tools
       - run: .ci/run --full ${{ matrix.stage }}
+
+  # The version in pom.xml has no upstream support; see SECURITY.md. When this job passes, upgrade to its version.
+  newer-quarkus:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+      - run: .ci/run unit exhaustive -Dversion.quarkus=3.40.2.1
