@@ -56,17 +56,19 @@
     <version.archunit>1.5.1</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.avro>1.12.2</version.avro>
-    <version.aws-sdk>2.59.7</version.aws-sdk>
+    <version.aws-sdk>2.61.10</version.aws-sdk>
+    <version.bouncycastle>1.87</version.bouncycastle>
     <version.caffeine>3.3.1</version.caffeine>
     <version.commons-collections>4.6.0</version.commons-collections>
     <version.commons-csv>1.14.1</version.commons-csv>
     <version.commons-io>2.22.0</version.commons-io>
     <version.commons-validator>1.11.0</version.commons-validator>
+    <!-- The tests need the jar for linux-x86_64, which was not available for version 2.6.0. -->
     <version.corretto-crypto>2.5.0</version.corretto-crypto>
     <version.error-prone>2.54.0</version.error-prone>
     <version.event-ruler>2.1.0</version.event-ruler>
-    <!-- Version 2.5.252 loses the last checkpoint after a kill: the header of its file names the one before. KillAfterCheckpointTest shows it. -->
-    <version.h2>2.4.240</version.h2>
+    <!-- Version 2.5.252 lost acknowledged writes after a kill. Before an upgrade, run KillAfterCheckpointTest with many seeds. -->
+    <version.h2>2.6.260</version.h2>
     <version.hadoop>3.5.0</version.hadoop>
     <version.hadoop-thirdparty>1.6.0</version.hadoop-thirdparty>
     <version.hamcrest>3.0</version.hamcrest>
@@ -84,8 +86,8 @@
     <version.json-schema-validator>2.0.8</version.json-schema-validator>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
-    <version.kafka>4.3.2</version.kafka>
-    <!-- Kafka's published tests, and its connector for files. They run with the libraries of version.kafka. -->
+    <version.kafka>4.4.0</version.kafka>
+    <!-- The last release for which Kafka has published its integration tests. They run with the libraries of version.kafka. -->
     <version.kafka-tests>4.3.1</version.kafka-tests>
     <version.lambda-serialization>1.4.1</version.lambda-serialization>
     <version.log4j>2.26.1</version.log4j>
@@ -101,6 +103,7 @@
     <version.powertools>2.9.0</version.powertools>
     <version.prometheus>1.10.0</version.prometheus>
     <version.protobuf>4.37.1</version.protobuf>
+    <!-- No later version of quarkus-amazon-lambda was available for tests. The nightly workflow tries one; see SECURITY.md. -->
     <version.quarkus>3.34.2</version.quarkus>
     <version.re2j>1.9</version.re2j>
     <version.runtime-interface-client>2.10.1</version.runtime-interface-client>
@@ -206,6 +209,13 @@
         <version>${version.httpcore}</version>
       </dependency>
       <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bc-jdk18on-bom</artifactId>
+        <version>${version.bouncycastle}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-bom</artifactId>
         <version>${version.slf4j}</version>
@@ -230,6 +240,13 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
         <version>${version.vertx}</version>
+        <exclusions>
+          <!-- Vert.x works with Jackson 2 or 3, and no other library needs Jackson 3. -->
+          <exclusion>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.quarkus</groupId>
@@ -346,7 +363,7 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>connect-file</artifactId>
-        <version>${version.kafka-tests}</version>
+        <version>${version.kafka}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -364,9 +381,10 @@
         <version>${version.kafka}</version>
       </dependency>
       <dependency>
+        <!-- The published integration tests use the helpers of their own release. -->
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka_2.13</artifactId>
-        <version>${version.kafka}</version>
+        <version>${version.kafka-tests}</version>
         <classifier>test</classifier>
       </dependency>
       <dependency>
@@ -378,7 +396,7 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${version.kafka}</version>
-        <classifier>test</classifier>
+        <classifier>test-fixtures</classifier>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -420,7 +438,7 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-server-common</artifactId>
         <version>${version.kafka}</version>
-        <classifier>test</classifier>
+        <classifier>test-fixtures</classifier>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -436,7 +454,7 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-streams</artifactId>
         <version>${version.kafka}</version>
-        <classifier>test</classifier>
+        <classifier>test-fixtures</classifier>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -706,7 +724,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.11.0</version>
+          <version>2.11.1</version>
           <executions>
             <execution>
               <id>third-party</id>

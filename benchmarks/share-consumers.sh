@@ -20,7 +20,7 @@ start_broker
 for name in disk broker; do
   await is_open "${ports[$name]}"
   # The tool's time includes the join. All rounds use one group, whose members then get their partition at once.
-  run kafka.admin.ConfigCommand --bootstrap-server "127.0.0.1:${ports[$name]}" --alter --group shared \
+  run org.apache.kafka.tools.ConfigCommand --bootstrap-server "127.0.0.1:${ports[$name]}" --alter --group shared \
     --add-config share.auto.offset.reset=earliest,share.assignment.interval.ms=0 > /dev/null
 done
 

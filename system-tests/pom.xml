@@ -101,7 +101,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-      <classifier>test</classifier>
+      <classifier>test-fixtures</classifier>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -131,7 +131,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server-common</artifactId>
-      <classifier>test</classifier>
+      <classifier>test-fixtures</classifier>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -148,7 +148,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
-      <classifier>test</classifier>
+      <classifier>test-fixtures</classifier>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -194,6 +194,12 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Kafka's test cluster creates certificates with it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

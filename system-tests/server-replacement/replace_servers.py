@@ -37,7 +37,7 @@ STORE_OPTIONS = ["--endpoint", ENDPOINT, "--table", STORE, "--bucket", STORE]
 CERTIFICATE, KEY = DIRECTORY / "server.pem", DIRECTORY / "server.key"
 PASSWORD = str(uuid.uuid4())
 PARTITIONS = 3
-TOPICS = {"input": PARTITIONS, "copy-java-3.9": 1, "copy-streams-4.3": 1, "copy-librdkafka": 1}
+TOPICS = {"input": PARTITIONS, "copy-java-3.9": 1, "copy-streams-4.4": 1, "copy-librdkafka": 1}
 WAIT_SECONDS = 300
 
 processes = []
@@ -240,13 +240,13 @@ class Trial:
         self.sleeper.process.send_signal(signal.SIGSTOP)
         self.writers = [
             java("java-3.9", JAVA_3, "Client", usual, "write"),
-            java("java-4.3", JAVA_4, "Client", usual, "write"),
+            java("java-4.4", JAVA_4, "Client", usual, "write"),
             librdkafka("librdkafka", settings, "write"),
         ]
         wait_until("the writers have begun", lambda: all(writer.lines() for writer in self.writers))
         self.copiers = [
             java("copy-java-3.9", JAVA_3, "Client", usual, "copy"),
-            java("copy-streams-4.3", JAVA_4, "StreamsCopier", usual, DIRECTORY / "streams"),
+            java("copy-streams-4.4", JAVA_4, "StreamsCopier", usual, DIRECTORY / "streams"),
             librdkafka("copy-librdkafka", settings, "copy"),
         ]
         self.copied = collections.Counter()

@@ -98,6 +98,10 @@ final class EachConfigIT {
 
     private static String otherValue(
             String name, ConfigType type, String usual, Function<Map<String, String>, ResultOrError<?>> parser) {
+        if (type.equals(new ConfigType.Choice(List.of(usual)))) {
+            // The config has no other value.
+            return usual;
+        }
         return VALUES.stream()
                 .flatMap(value -> type.normalized(value).stream())
                 .filter(value ->

@@ -214,7 +214,7 @@ public final class BatchService {
             changed.partition()
                     .share()
                     .lease(token)
-                    .map(lease -> deadLetters.write(changed.partition(), lease, offset -> Optional.empty()))
+                    .map(lease -> deadLetters.write(changed.partition(), token, lease, change.acknowledgements()))
                     .filter(copied -> !copied.isEmpty())
                     .ifPresent(copied -> corrections.add(new Correction(token, Correction.Reason.COPIED, copied)));
         }

@@ -9,6 +9,7 @@ import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.layout.Lease;
+import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.Mark;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.range.PageLimits;
@@ -32,6 +33,10 @@ import org.slf4j.LoggerFactory;
  * letter can be doubled, but it is lost only if its record is deleted first.
  */
 record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTopics topics, StoreClock clock) {
+    // A dead letter without a reason from its worker has the message that a Kafka broker would write.
+    private static final String REJECTED = "Offset rejected by client.";
+    private static final String LIMIT_REACHED = "Offset delivery count exceeded the threshold.";
+
     /** A request copies this much of a lease. The rest waits for the next taker. */
     private static final int PAGE_BYTES = 4 << 20;
 
@@ -47,9 +52,9 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
     /**
      * Appends as many letters as it can, and returns the dead offsets that need none any more. Logs a failure.
      *
-     * @param reasons gives what the worker has said about an offset
+     * @param acknowledgements those of the same request, which say why records have failed
      */
-    List<Long> write(SharedPartition partition, Lease lease, LongFunction<Optional<String>> reasons) {
+    List<Long> write(SharedPartition partition, LeaseToken token, Lease lease, List<Acknowledgement> acknowledgements) {
         List<Long> dead = lease.offsets(Mark.State.DEAD);
         Optional<TopicName> topic = partition.queue().deadLetterTopic();
         if (dead.isEmpty() || topic.isEmpty()) {
@@ -64,6 +69,7 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
         PageLimits limits = new PageLimits(dead.size(), PAGE_BYTES, DeadLetterWriter::sizeOf, RequestDeadline.NONE);
         LeaseReader.Found found =
                 new LeaseReader(fetcher, cache, partition, limits, HeapShare.LARGEST_PIECE_BYTES).read(dead);
+        LongFunction<Optional<String>> reasons = reasons(token, acknowledgements);
         List<Long> finished = new ArrayList<>(found.withoutRecord());
         for (List<RangeRecord> batch : batches(found.records(), reasons)) {
             ResultOrError<?> appended = topics.append(
@@ -84,6 +90,24 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
             batch.forEach(record -> finished.add(record.record().offset()));
         }
         return finished;
+    }
+
+    /** Returns the message for each offset of a lease, or empty if only its delivery count can tell why it has failed. */
+    private static LongFunction<Optional<String>> reasons(LeaseToken token, List<Acknowledgement> acknowledgements) {
+        List<Acknowledgement> failures = acknowledgements.stream()
+                .filter(each -> each.lock().token().equals(token))
+                .filter(each ->
+                        each.type() == Acknowledgement.Type.RELEASE || each.type() == Acknowledgement.Type.REJECT)
+                .toList();
+        return offset ->
+                failures.stream().filter(each -> each.names(offset)).findFirst().flatMap(DeadLetterWriter::reasonOf);
+    }
+
+    private static Optional<String> reasonOf(Acknowledgement failure) {
+        if (failure.reason().isEmpty() && failure.type() == Acknowledgement.Type.REJECT) {
+            return Optional.of(REJECTED);
+        }
+        return failure.reason();
     }
 
     private static List<List<RangeRecord>> batches(List<RangeRecord> records, LongFunction<Optional<String>> reasons) {
@@ -121,8 +145,8 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
         String message = reasons.apply(offset)
                 .orElse(
                         deliveries >= queue.config().deliveryCountLimit()
-                                ? "The record has reached the delivery limit."
-                                : "A worker has rejected the record.");
+                                ? LIMIT_REACHED
+                                : REJECTED);
         List<RecordHeader> headers = new ArrayList<>(content.headers());
         headers.removeIf(header -> header.name().startsWith(DeadLetterNames.QUEUE_HEADER_PREFIX));
         headers.add(header("topic", queue.topic().name()));

@@ -1,8 +1,5 @@
 package io.tidemark.queue;
 
-import static io.tidemark.queue.Acknowledgement.Type.REJECT;
-import static io.tidemark.queue.Acknowledgement.Type.RELEASE;
-
 import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.LeaseToken;
@@ -17,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,18 +146,10 @@ record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache
         }
 
         private void writeDeadLetters(LeaseToken token, List<Acknowledgement> acknowledgements) {
-            List<Acknowledgement> failures = acknowledgements.stream()
-                    .filter(each -> each.lock().token().equals(token))
-                    .filter(each -> each.type() == RELEASE || each.type() == REJECT)
-                    .toList();
-            LongFunction<Optional<String>> reasons = offset -> failures.stream()
-                    .filter(each -> each.names(offset))
-                    .findFirst()
-                    .flatMap(Acknowledgement::reason);
             partition
                     .share()
                     .lease(token)
-                    .map(lease -> deadLetters.write(partition, lease, reasons))
+                    .map(lease -> deadLetters.write(partition, token, lease, acknowledgements))
                     .ifPresent(copied -> {
                         letters += copied.size();
                         note(token, Reason.COPIED, copied);

@@ -1,6 +1,6 @@
 package io.tidemark.record;
 
-import org.apache.kafka.common.utils.ByteBufferOutputStream;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** Collects the bytes of a new batch up to a limit. It only counts further bytes, so that an error can name the size. */
 final class LimitedOutputStream extends ByteBufferOutputStream {

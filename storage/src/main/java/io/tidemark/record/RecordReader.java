@@ -21,8 +21,8 @@ import java.util.OptionalInt;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.PartialDefaultRecord;
-import org.apache.kafka.common.utils.BufferSupplier;
-import org.apache.kafka.common.utils.ByteUtils;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -422,8 +422,14 @@ final class RecordReader implements AutoCloseable {
     }
 
     private DefaultRecord skipContent(InputStream record) throws IOException {
-        return RecordSkipper.skip(
-                record, baseOffset, batch.kafka().baseTimestamp(), batch.kafka().baseSequence(), logAppendTimeMs());
+        // Skipping takes no memory, so Kafka need not limit the size of the record.
+        return DefaultRecord.readPartiallyFrom(
+                record,
+                baseOffset,
+                batch.kafka().baseTimestamp(),
+                batch.kafka().baseSequence(),
+                logAppendTimeMs(),
+                Integer.MAX_VALUE);
     }
 
     /** Skips the attributes, timestamp, offset, key and value of a record, and reads the number of its headers. */

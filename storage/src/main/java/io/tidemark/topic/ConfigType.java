@@ -183,6 +183,28 @@ public interface ConfigType {
         }
     }
 
+    /** A list of distinct names, which may be empty. */
+    record Names() implements ConfigType {
+        /** Kafka has no limit, but all configs of a group must fit into one item. */
+        private static final int MAX_CHARS = 1_000;
+
+        @Override
+        public Optional<String> normalized(String given) {
+            List<String> names = elements(given);
+            if (given.length() > MAX_CHARS
+                    || names.contains("")
+                    || Set.copyOf(names).size() < names.size()) {
+                return Optional.empty();
+            }
+            return Optional.of(String.join(",", names));
+        }
+
+        @Override
+        public String expected() {
+            return "a list of distinct names, with at most " + MAX_CHARS + " characters in total";
+        }
+    }
+
     /**
      * A list of replicas: pairs of partition and broker number, such as {@code 0:1,1:1}. Also accepts {@code *} for all
      * replicas.

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The topic configs of Apache Kafka 4.3 with their default values, and those of Tidemark. Clients can set the configs
+ * The topic configs of Apache Kafka 4.4 with their default values, and those of Tidemark. Clients can set the configs
  * that are defined with {@code ignored(…)}, but these configs have no effect.
  *
  * <p>Kafka defines them in {@code org.apache.kafka.storage.internals.log.LogConfig}. The config
@@ -71,6 +71,7 @@ public final class TopicConfigKeys {
     static final TopicConfigKey MIN_INSYNC_REPLICAS = ignored("min.insync.replicas", WholeNumber.int32(1), "1");
 
     static {
+        ignored("errors.deadletterqueue.group.enable", new Flag(), "false");
         ignored("file.delete.delay.ms", WholeNumber.int64(0), "60000");
         ignored("flush.messages", WholeNumber.int64(1), Long.toString(Long.MAX_VALUE));
         ignored("flush.ms", WholeNumber.int64(0), Long.toString(Long.MAX_VALUE));
@@ -80,6 +81,8 @@ public final class TopicConfigKeys {
         ignored("local.retention.bytes", WholeNumber.int64(-2), "-2");
         ignored("local.retention.ms", WholeNumber.int64(-2), "-2");
         ignored("preallocate", new Flag(), "false");
+        ignored("remote.copy.lag.bytes", WholeNumber.int64(-1), "-1");
+        ignored("remote.copy.lag.ms", WholeNumber.int64(-1), "0");
         ignored("remote.log.copy.disable", new Flag(), "false");
         ignored("remote.log.delete.on.disable", new Flag(), "false");
         ignored("segment.index.bytes", WholeNumber.int32(4), "10485760");

@@ -224,10 +224,11 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     Bytes marker(String topic, long offset) {
         ConditionWaiter.holds(
                 "the marker comes", () -> listOffset(topic, LATEST).offset() > offset);
-        DescribeProducersRequestData request = new DescribeProducersRequestData()
-                .setTopics(List.of(new DescribeProducersRequestData.TopicRequest()
+        DescribeProducersRequestData request = new DescribeProducersRequestData();
+        request.topics()
+                .add(new DescribeProducersRequestData.TopicRequest()
                         .setName(topic)
-                        .setPartitionIndexes(List.of(0))));
+                        .setPartitionIndexes(List.of(0)));
         wire.call(ApiKeys.DESCRIBE_PRODUCERS, 0, request, DescribeProducersResponseData::new);
         return fetch(topic, 0, offset, BATCH_HEADER_SIZE_BYTES).batches().get(0);
     }

@@ -91,7 +91,7 @@ final class DeadLetterWriterTest {
                                 header("__dlq.errors.offset", "1"),
                                 header("__dlq.errors.group", "billing"),
                                 header("__dlq.errors.delivery.count", "1"),
-                                header("__dlq.errors.message", "A worker has rejected the record."),
+                                header("__dlq.errors.message", "Offset rejected by client."),
                                 header("__dlq.errors.timestamp", "5"),
                                 header(
                                         "__dlq.errors.topic.id",
@@ -129,7 +129,7 @@ final class DeadLetterWriterTest {
                         .contains(
                                 header("__dlq.errors.offset", "1"),
                                 header("__dlq.errors.delivery.count", "5"),
-                                header("__dlq.errors.message", "The record has reached the delivery limit.")));
+                                header("__dlq.errors.message", "Offset delivery count exceeded the threshold.")));
         assertThat(log.status().lag()).isZero();
     }
 
@@ -217,7 +217,21 @@ final class DeadLetterWriterTest {
 
         assertThat(letters(log))
                 .map(letter -> letter.headers().get(5).value().orElseThrow().utf8())
-                .containsExactly("no item", "A worker has rejected the record.", tooLong, "second failure");
+                .containsExactly("no item", "Offset rejected by client.", tooLong, "second failure");
+    }
+
+    @Test
+    void recordThatIsRejectedAtItsLastDeliveryCountsAsRejected() {
+        log.configure("share.delivery.count.limit", 2);
+        log.append(0, 1);
+        log.acknowledge(say(RELEASE, log.receive(1)));
+
+        log.acknowledge(say(REJECT, log.receive(1)));
+
+        assertThat(letters(log))
+                .singleElement()
+                .satisfies(letter -> assertThat(letter.headers())
+                        .contains(header("__dlq.errors.message", "Offset rejected by client.")));
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import org.apache.kafka.common.record.internal.DefaultRecord;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.test.KafkaClusterTestKit;
 import org.apache.kafka.common.test.TestKitNodes;
-import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.common.utils.internals.Exit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Real Kafka 4.3.2 broker that all tests in this JVM share. It starts when a test first needs it, and stops with the
+ * Real Kafka 4.4 broker that all tests in this JVM share. It starts when a test first needs it, and stops with the
  * JVM.
  */
 public final class KafkaBroker {

@@ -241,7 +241,8 @@ abstract class RawRequestComparisons {
         /** Returns the response without the values that each server chooses: producer ids, times and error texts. */
         PartitionResponse describeProducers(String topic, int partition) {
             DescribeProducersRequestData request = new DescribeProducersRequestData()
-                    .setTopics(List.of(new TopicRequest().setName(topic).setPartitionIndexes(List.of(partition))));
+                    .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                            List.of(new TopicRequest().setName(topic).setPartitionIndexes(List.of(partition)))));
             DescribeProducersResponseData response =
                     wire.call(ApiKeys.DESCRIBE_PRODUCERS, 0, request, DescribeProducersResponseData::new);
             PartitionResponse described = response.topics().get(0).partitions().get(0);

@@ -158,8 +158,10 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.connections = new NetworkThread(
                 served,
                 limits,
-                tls.map(port ->
-                        new SecureChannels(port, new ApiVersionsApi(served)::response, environment.kafkaTime())),
+                tls.map(port -> new SecureChannels(
+                        port,
+                        new ApiVersionsApi(served, servers.self().clusterId())::response,
+                        environment.kafkaTime())),
                 environment.kafkaTime());
         this.threads = List.of(
                 environment.threads("kafka-network").newThread(connections),

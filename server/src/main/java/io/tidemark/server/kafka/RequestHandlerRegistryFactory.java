@@ -93,7 +93,8 @@ record RequestHandlerRegistryFactory(
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
         KafkaQuotas kafkaQuotas = new KafkaQuotas(quotas);
         FetchApi fetch = new FetchApi(log, workers, timer, fetchMemory, traffic, kafkaQuotas, environment);
-        served.add(ApiKeys.API_VERSIONS, new ApiVersionsApi(served)::handle);
+        served.add(
+                ApiKeys.API_VERSIONS, new ApiVersionsApi(served, servers.self().clusterId())::handle);
         served.add(
                 ApiKeys.PRODUCE,
                 new ProduceApi(log.topics(), writer, earlyClients, traffic, servers::self, environment)::handle);

@@ -74,6 +74,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -82,7 +83,7 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.Crc32C;
+import org.apache.kafka.common.utils.internals.Crc32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -216,6 +217,24 @@ final class BadInputIT {
                 assertThat(client.call(RawClient.request(request)).errorCounts())
                         .containsOnlyKeys(Errors.INVALID_PRODUCER_ID_MAPPING);
             }
+        }
+    }
+
+    @Test
+    void clientThatExpectsAnotherClusterMustBootstrapAgainButAnyNodeIdIsAccepted() throws IOException {
+        ApiVersionsRequestData request = new ApiVersionsRequestData()
+                .setClientSoftwareName("test")
+                .setClientSoftwareVersion("1")
+                .setNodeId(30_000_001);
+
+        try (RawClient client = client()) {
+            MetadataResponse metadata = (MetadataResponse) client.call(RawClient.request(new MetadataRequestData()));
+            assertThat(client.call(RawClient.request(request.setClusterId(metadata.clusterId())))
+                            .errorCounts())
+                    .containsOnlyKeys(Errors.NONE);
+            assertThat(client.call(RawClient.request(request.setClusterId("other")))
+                            .errorCounts())
+                    .containsOnlyKeys(Errors.REBOOTSTRAP_REQUIRED);
         }
     }
 

@@ -519,7 +519,7 @@ final class KafkaPermissionsIT {
     }
 
     private static String configs(String user, String arguments) throws Exception {
-        return tool("kafka.admin.ConfigCommand", user, arguments);
+        return tool("ConfigCommand", user, arguments);
     }
 
     private static String acls(String user, String arguments) throws Exception {

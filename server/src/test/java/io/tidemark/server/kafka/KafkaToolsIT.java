@@ -18,7 +18,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.common.utils.internals.Exit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -85,30 +85,30 @@ final class KafkaToolsIT {
             ClusterTool | cluster-id @ | Cluster ID: test
             ClusterTool | list-endpoints @ | 127.0.0.1
             ClusterTool | unregister @ --id 1 | does not support
-            kafka.admin.ConfigCommand | @ --describe --topic safe | min.insync.replicas=2
-            kafka.admin.ConfigCommand | @ --describe --entity-type topics | configs for topic orders
-            kafka.admin.ConfigCommand | @ --alter --topic orders --add-config segment.ms=7000 | Completed updating
-            kafka.admin.ConfigCommand | @ --describe --all --entity-type brokers | delete.topic.enable=true
-            kafka.admin.ConfigCommand | @ --describe --broker-defaults | Default configs for brokers
-            kafka.admin.ConfigCommand | @ --alter --broker 1 --add-config log.retention.ms=1 | options of the server are given at its start
-            kafka.admin.ConfigCommand | @ --describe --broker-logger 1 | There are no configs for BROKER_LOGGER
-            kafka.admin.ConfigCommand | @ --describe --all --group shop | consumer.session.timeout.ms=45000
-            kafka.admin.ConfigCommand | @ --alter --group tuned --add-config share.isolation.level=read_committed | Completed updating
-            kafka.admin.ConfigCommand | @ --describe --entity-type groups | share.isolation.level=read_committed
-            kafka.admin.ConfigCommand | @ --alter --group tuned --delete-config share.isolation.level | Completed updating
-            kafka.admin.ConfigCommand | @ --describe --entity-type users |
-            kafka.admin.ConfigCommand | @ --describe --entity-type clients |
-            kafka.admin.ConfigCommand | @ --describe --entity-type ips |
-            kafka.admin.ConfigCommand | @ --alter --client app --add-config producer_byte_rate=1 | Completed updating
-            kafka.admin.ConfigCommand | @ --describe --entity-type clients | client-id 'app' are producer_byte_rate=1.0
-            kafka.admin.ConfigCommand | @ --alter --user-defaults --add-config request_percentage=5 | no quota request_percentage
-            kafka.admin.ConfigCommand | @ --alter --client app --delete-config producer_byte_rate | Completed updating
-            kafka.admin.ConfigCommand | @ --alter --user ann --add-config SCRAM-SHA-256=[password=secret] | does not support
+            ConfigCommand | @ --describe --topic safe | min.insync.replicas=2
+            ConfigCommand | @ --describe --entity-type topics | configs for topic orders
+            ConfigCommand | @ --alter --topic orders --add-config segment.ms=7000 | Completed updating
+            ConfigCommand | @ --describe --all --entity-type brokers | delete.topic.enable=true
+            ConfigCommand | @ --describe --broker-defaults | Default configs for brokers
+            ConfigCommand | @ --alter --broker 1 --add-config log.retention.ms=1 | options of the server are given at its start
+            ConfigCommand | @ --describe --broker-logger 1 | There are no configs for BROKER_LOGGER
+            ConfigCommand | @ --describe --all --group shop | consumer.session.timeout.ms=45000
+            ConfigCommand | @ --alter --group tuned --add-config share.isolation.level=read_committed | Completed updating
+            ConfigCommand | @ --describe --entity-type groups | share.isolation.level=read_committed
+            ConfigCommand | @ --alter --group tuned --delete-config share.isolation.level | Completed updating
+            ConfigCommand | @ --describe --entity-type users |
+            ConfigCommand | @ --describe --entity-type clients |
+            ConfigCommand | @ --describe --entity-type ips |
+            ConfigCommand | @ --alter --client app --add-config producer_byte_rate=1 | Completed updating
+            ConfigCommand | @ --describe --entity-type clients | client-id 'app' are producer_byte_rate=1.0
+            ConfigCommand | @ --alter --user-defaults --add-config request_percentage=5 | no quota request_percentage
+            ConfigCommand | @ --alter --client app --delete-config producer_byte_rate | Completed updating
+            ConfigCommand | @ --alter --user ann --add-config SCRAM-SHA-256=[password=secret] | does not support
             ConsumerPerformance | @ --topic orders --num-records 1 | MB.sec
             DelegationTokenCommand | @ --describe --command-config FILES/empty.properties | does not support
             DeleteRecordsCommand | @ --offset-json-file FILES/delete.json | low_watermark: 0
             FeatureCommand | @ describe | transaction.version
-            FeatureCommand | @ describe | FinalizedVersionLevel: 4.3-IV0
+            FeatureCommand | @ describe | FinalizedVersionLevel: 4.4-IV2
             FeatureCommand | @ upgrade --feature share.version=1 | does not support
             GetOffsetShell | @ --topic orders | orders:0:1
             GroupsCommand | @ --list | shop
@@ -160,7 +160,7 @@ final class KafkaToolsIT {
             String address = "--bootstrap-server " + own.bootstrapServers();
             printedBy("ProducerPerformance", address + " --topic jobs --num-records 3 --record-size 9 --throughput -1");
             printedBy(
-                    "kafka.admin.ConfigCommand",
+                    "ConfigCommand",
                     address + " --alter --group packers --add-config share.auto.offset.reset=earliest");
 
             assertThat(printedBy(tool, address + " --topic jobs --group packers " + arguments))
@@ -221,7 +221,7 @@ final class KafkaToolsIT {
         System.setOut(both);
         System.setErr(both);
         try {
-            Class<?> type = Class.forName(tool.startsWith("kafka.") ? tool : TOOLS + tool);
+            Class<?> type = Class.forName(TOOLS + tool);
             invokeMain(type, words, both);
         } finally {
             System.setOut(out);

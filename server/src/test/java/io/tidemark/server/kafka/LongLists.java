@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.utils.ImplicitLinkedHashCollection;
+import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 
 /** Fills the lists of a request with equal entries. Kafka's JSON converters would need minutes for that. */
 final class LongLists {

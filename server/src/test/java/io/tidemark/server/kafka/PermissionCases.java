@@ -161,7 +161,7 @@ final class PermissionCases {
     /** @param body returns the request for a version */
     record Case(ApiKeys api, String variant, int firstVersion, IntFunction<ApiMessage> body, List<Need> needs) {
         int lastVersion() {
-            return api == ApiKeys.ADD_PARTITIONS_TO_TXN ? AddPartitionsToTxnApi.MAX_VERSION : api.latestVersion(false);
+            return RawClient.latestServedVersion(api);
         }
 
         AbstractRequest request(int version) {
@@ -261,9 +261,10 @@ final class PermissionCases {
         add(
                 "",
                 new DescribeProducersRequestData()
-                        .setTopics(both(name -> new DescribeProducersRequestData.TopicRequest()
-                                .setName(name)
-                                .setPartitionIndexes(List.of(0)))),
+                        .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                                both(name -> new DescribeProducersRequestData.TopicRequest()
+                                        .setName(name)
+                                        .setPartitionIndexes(List.of(0))))),
                 topic(READ));
         add(
                 "of topics",

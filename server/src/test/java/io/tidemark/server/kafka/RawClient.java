@@ -2,6 +2,8 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.server.kafka.transaction.AddPartitionsToTxnApi;
+import io.tidemark.server.kafka.group.TxnOffsetCommitApi;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.TestCertificates;
 import java.io.DataInputStream;
@@ -87,7 +89,15 @@ final class RawClient implements AutoCloseable {
 
     /** Returns the request in its latest version. */
     static AbstractRequest request(ApiMessage body) {
-        return request(body, ApiKeys.forId(body.apiKey()).latestVersion(false));
+        return request(body, latestServedVersion(ApiKeys.forId(body.apiKey())));
+    }
+
+    static int latestServedVersion(ApiKeys api) {
+        return switch (api) {
+            case ADD_PARTITIONS_TO_TXN -> AddPartitionsToTxnApi.MAX_VERSION;
+            case TXN_OFFSET_COMMIT -> TxnOffsetCommitApi.MAX_VERSION;
+            default -> api.latestVersion(false);
+        };
     }
 
     static AbstractRequest request(ApiMessage body, int version) {

@@ -33,6 +33,7 @@ import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
@@ -155,20 +156,48 @@ final class SmallPoolsIT {
     @Test
     void streamsTopologyWithTooManyTasksIsRefused() throws IOException {
         create("wide");
-        StreamsGroupHeartbeatRequestData request = new StreamsGroupHeartbeatRequestData()
-                .setGroupId("app")
+
+        assertThat(new GroupRequests(connect()).errorOf(streamsJoin("app", WIDE, 4)))
+                .isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+    }
+
+    /** The budget has room for one such list of offsets, but not for two. */
+    @Test
+    void streamsMemberHoldsItsTaskOffsetsUntilItLeaves() throws IOException {
+        GroupRequests groups = new GroupRequests(connect());
+        List<TaskOffset> offsets = IntStream.range(0, 2_000)
+                .mapToObj(partition -> new TaskOffset().setSubtopologyId("0").setPartition(partition))
+                .toList();
+        List<String> topics = List.of("other");
+        assertThat(groups.errorOf(streamsJoin("a", topics, 1).setTaskOffsets(offsets)))
+                .isEqualTo(Errors.NONE);
+
+        assertThat(groups.errorOf(streamsJoin("b", topics, 1).setTaskEndOffsets(offsets)))
+                .isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(groups.errorOf(streamsJoin("a", topics, 1).setTaskOffsets(offsets)))
+                .isEqualTo(Errors.NONE);
+        groups.call(new StreamsGroupHeartbeatRequestData()
+                .setGroupId("a")
+                .setMemberId("member")
+                .setMemberEpoch(-1));
+        assertThat(groups.errorOf(streamsJoin("b", topics, 1).setTaskEndOffsets(offsets)))
+                .isEqualTo(Errors.NONE);
+    }
+
+    private static StreamsGroupHeartbeatRequestData streamsJoin(String group, List<String> topics, int subtopologies) {
+        return new StreamsGroupHeartbeatRequestData()
+                .setGroupId(group)
                 .setMemberId("member")
                 .setRebalanceTimeoutMs(60_000)
                 .setActiveTasks(List.of())
                 .setStandbyTasks(List.of())
                 .setWarmupTasks(List.of())
                 .setTopology(new Topology()
-                        .setSubtopologies(Stream.of("0", "1", "2", "3")
-                                .map(id ->
-                                        new Subtopology().setSubtopologyId(id).setSourceTopics(WIDE))
+                        .setSubtopologies(IntStream.range(0, subtopologies)
+                                .mapToObj(id -> new Subtopology()
+                                        .setSubtopologyId(Integer.toString(id))
+                                        .setSourceTopics(topics))
                                 .toList()));
-
-        assertThat(new GroupRequests(connect()).errorOf(request)).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
     }
 
     @Test

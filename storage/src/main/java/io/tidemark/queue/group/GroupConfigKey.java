@@ -3,6 +3,7 @@ package io.tidemark.queue.group;
 import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.ConfigType.Choice;
 import io.tidemark.topic.ConfigType.Flag;
+import io.tidemark.topic.ConfigType.Names;
 import io.tidemark.topic.ConfigType.WholeNumber;
 import java.util.Arrays;
 import java.util.List;
@@ -18,16 +19,8 @@ public enum GroupConfigKey {
     CONSUMER_ASSIGNMENT_INTERVAL("consumer.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
     CONSUMER_HEARTBEAT_INTERVAL("consumer.heartbeat.interval.ms", Limits.HEARTBEAT_INTERVAL, "5000"),
     CONSUMER_SESSION_TIMEOUT("consumer.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000"),
-    DEAD_LETTER_COPY(
-            "errors.deadletterqueue.copy.record.enable",
-            new Flag(),
-            "false",
-            "Whether a dead letter has the key and the value of its record."),
-    DEAD_LETTER_TOPIC(
-            "errors.deadletterqueue.topic.name",
-            new DeadLetterTopicType(),
-            "",
-            "The topic for the records that the queues of the group give up."),
+    DEAD_LETTER_COPY("errors.deadletterqueue.copy.record.enable", new Flag(), "false"),
+    DEAD_LETTER_TOPIC("errors.deadletterqueue.topic.name", new DeadLetterTopicType(), ""),
     SHARE_ASSIGNMENT_INTERVAL("share.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
     SHARE_AUTO_OFFSET_RESET("share.auto.offset.reset", new StartRule(), "latest"),
     SHARE_DELIVERY_COUNT_LIMIT("share.delivery.count.limit", new WholeNumber(2, 10), "5"),
@@ -39,10 +32,12 @@ public enum GroupConfigKey {
     SHARE_RENEW_ENABLE("share.renew.acknowledge.enable", new Flag(), "true"),
     SHARE_SESSION_TIMEOUT("share.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000"),
     STREAMS_ASSIGNMENT_INTERVAL("streams.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
+    STREAMS_ASSIGNOR("streams.assignor.name", new Choice(List.of("sticky")), "sticky"),
     STREAMS_HEARTBEAT_INTERVAL("streams.heartbeat.interval.ms", Limits.HEARTBEAT_INTERVAL, "5000"),
     STREAMS_INITIAL_REBALANCE_DELAY(
             "streams.initial.rebalance.delay.ms", new WholeNumber(0, Integer.MAX_VALUE), "3000"),
     STREAMS_STANDBY_REPLICAS("streams.num.standby.replicas", new WholeNumber(0, 2), "0"),
+    STREAMS_RACK_TAGS("streams.rack.aware.assignment.tags", new Names(), ""),
     STREAMS_SESSION_TIMEOUT("streams.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000"),
     RETRY_BACKOFF(
             "tidemark.retry.backoff.ms",
@@ -76,7 +71,7 @@ public enum GroupConfigKey {
         this(configName, type, defaultValue, "");
     }
 
-    /** Defines a config that Kafka 4.3 does not have: one of our own, or one of dead letters (KIP-1191). */
+    /** Defines a config that Kafka does not have. */
     GroupConfigKey(String configName, ConfigType type, String defaultValue, String description) {
         this.description = description;
         this.configName = configName;

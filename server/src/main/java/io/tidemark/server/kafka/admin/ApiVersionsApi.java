@@ -24,7 +24,7 @@ public final class ApiVersionsApi {
      *   <li>{@code transaction.version}: an epoch bump after each transaction (KIP-890)
      *   <li>{@code group.version}: server-side assignment for consumer groups (KIP-848)
      *   <li>{@code streams.version}: server-side assignment for Kafka Streams (KIP-1071)
-     *   <li>{@code share.version}: share groups (KIP-932)
+     *   <li>{@code share.version}: share groups (KIP-932), with dead letters (KIP-1191)
      * </ul>
      */
     private static final Map<String, Short> FEATURES = Map.of(
@@ -35,7 +35,7 @@ public final class ApiVersionsApi {
             "streams.version",
             (short) 1,
             "share.version",
-            (short) 1);
+            (short) 2);
 
     /**
      * First version of ApiVersions whose response may list a feature with minimum level 0. Clients that use an earlier
@@ -44,9 +44,11 @@ public final class ApiVersionsApi {
     private static final int FIRST_VERSION_WITH_LEVEL_0 = 4;
 
     private final RequestHandlerRegistry served;
+    private final String clusterId;
 
-    public ApiVersionsApi(RequestHandlerRegistry served) {
+    public ApiVersionsApi(RequestHandlerRegistry served, String clusterId) {
         this.served = served;
+        this.clusterId = clusterId;
     }
 
     public CompletableFuture<KafkaReply> handle(ApiVersionsRequest request, ClientRequestContext source) {
@@ -55,6 +57,13 @@ public final class ApiVersionsApi {
         }
         if (!request.isValid()) {
             return reply(request.getErrorResponse(0, Errors.INVALID_REQUEST.exception()));
+        }
+        // A client names the cluster and the node that it expects at this address (KIP-1242). Only the cluster is
+        // compared,
+        // because a server also answers for its lanes and for the bootstrap address, which have other node ids.
+        String expectedClusterId = request.data().clusterId();
+        if (expectedClusterId != null && !expectedClusterId.equals(clusterId)) {
+            return reply(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
         }
         return reply(response(request.version()));
     }

@@ -25,19 +25,15 @@ final class TopicConfigConverter {
     private TopicConfigConverter() {}
 
     static ConfigDef.Type typeOf(ConfigType type) {
-        if (type instanceof ConfigType.WholeNumberOr number) {
-            return typeOf(number.range());
-        }
-        if (type instanceof ConfigType.WholeNumber number) {
-            return number.max() > Integer.MAX_VALUE ? ConfigDef.Type.LONG : ConfigDef.Type.INT;
-        }
-        if (type instanceof ConfigType.Choices || type instanceof ConfigType.Replicas) {
-            return ConfigDef.Type.LIST;
-        }
-        if (type instanceof ConfigType.Ratio) {
-            return ConfigDef.Type.DOUBLE;
-        }
-        return type instanceof ConfigType.Flag ? ConfigDef.Type.BOOLEAN : ConfigDef.Type.STRING;
+        return switch (type) {
+            case ConfigType.WholeNumberOr number -> typeOf(number.range());
+            case ConfigType.WholeNumber number ->
+                number.max() > Integer.MAX_VALUE ? ConfigDef.Type.LONG : ConfigDef.Type.INT;
+            case ConfigType.Choices _, ConfigType.Names _, ConfigType.Replicas _ -> ConfigDef.Type.LIST;
+            case ConfigType.Ratio _ -> ConfigDef.Type.DOUBLE;
+            case ConfigType.Flag _ -> ConfigDef.Type.BOOLEAN;
+            default -> ConfigDef.Type.STRING;
+        };
     }
 
     /** Returns where a value comes from. A default that is stored with the topic counts as a broker's config. */

@@ -19,7 +19,6 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -61,13 +60,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
      *
      * @param mustAddPartition true if the server must add the {@code __consumer_offsets} partition to the transaction.
      *     False for older clients, which add it themselves with AddOffsetsToTxn.
-     * @param topicIds the id of each topic in the commit, by its name
      */
-    record Transaction(
-            String transactionalId,
-            boolean mustAddPartition,
-            ProducerAndTransactionNumber transaction,
-            Map<String, Uuid> topicIds) {}
+    record Transaction(String transactionalId, boolean mustAddPartition, ProducerAndTransactionNumber transaction) {}
 
     CoordinatorLogWriter(InternalTopicWriter internalTopics, CoordinatorLeaderElection leaderElection, Clock clock) {
         this.internalTopics = internalTopics;
@@ -117,10 +111,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
         boolean isNew = transaction.isPresent() && partition.openTransactions().add(batch.producerId());
         List<CoordinatorRecord> decoded = new ArrayList<>();
         batch.forEach(record -> decoded.add(OffsetRecords.decode(record)));
-        MemoryRecords stored = transaction
-                .map(open -> OffsetRecords.withTopicIds(batch, open.topicIds()))
-                .orElse(records);
-        ResultOrError<BatchAppendResult> appended = append(partition, partition.leaderToken(), stored, transaction);
+        ResultOrError<BatchAppendResult> appended = append(partition, partition.leaderToken(), records, transaction);
         if (appended instanceof ResultOrError.Failure<BatchAppendResult> refused) {
             if (isNew) {
                 partition.openTransactions().remove(batch.producerId());

@@ -167,7 +167,8 @@ final class GroupAdminRequestHandlers {
                 new AuthorizedOperations(source.permissions(), request.data().includeAuthorizedOperations());
         return coordinator
                 .service()
-                .streamsGroupDescribe(source.context(), groups.allowed())
+                .streamsGroupDescribe(
+                        source.context(), groups.allowed(), request.data().includeTopologyDescription())
                 .thenApply(described -> {
                     described.stream()
                             .filter(group -> group.errorCode() == Errors.NONE.code())

@@ -43,7 +43,7 @@ import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Answers requests that read and write the committed offsets of groups. This class checks that the requested topics
@@ -81,12 +81,20 @@ final class GroupOffsetRequestHandlers {
                     .topic(
                             asked.name(),
                             asked.topicId(),
-                            () -> find(
+                            () -> findForCommit(
                                     coordinator,
+                                    topics,
                                     asked.name(),
-                                    () -> lookUpForCommit(memory, group, asked, partitions)));
+                                    asked.topicId(),
+                                    partitions,
+                                    memory.hasAny(group, asked.name(), partitions)));
             if (!(found instanceof ResultOrError.Success<Topic> topic)) {
-                response.addPartitions(asked.topicId(), asked.name(), partitions, each -> each, error(found));
+                response.addPartitions(
+                        asked.topicId(),
+                        asked.name(),
+                        asked.partitions(),
+                        OffsetCommitRequestPartition::partitionIndex,
+                        error(found));
                 continue;
             }
 
@@ -146,27 +154,33 @@ final class GroupOffsetRequestHandlers {
                 .orElseGet(() -> ResultOrError.failure(unknown, "The topic does not exist."));
     }
 
-    private static Errors error(ResultOrError<?> result) {
+    static Errors error(ResultOrError<?> result) {
         return result instanceof ResultOrError.Failure<?> refused
                 ? Errors.forCode(refused.details().error().code())
                 : Errors.NONE;
     }
 
-    private ResultOrError<Topic> lookUpForCommit(
-            OffsetMemory memory, String group, OffsetCommitRequestTopic topic, List<Integer> partitions) {
-        return topic.topicId().equals(Uuid.ZERO_UUID)
-                ? lookUpForCommit(topics, memory.hasAny(group, topic.name(), partitions), topic.name(), partitions)
-                : topics.find(TopicNameResolver.id(topic.topicId()));
-    }
-
     /**
-     * Finds the topic of a commit by its name. An offset that is tied to a deleted topic of that name would be lost. So
-     * the first commit skips the cache. For later ones, the consumer's OffsetFetch has corrected it.
+     * Finds the topic of a commit by its id, or by its name if the request has no id. An offset that is tied to a deleted
+     * topic of that name would be lost. So the first commit by name skips the cache. For later ones, the consumer's
+     * OffsetFetch has corrected it.
+     *
+     * @param hasOffsets whether the group has committed an offset for one of these partitions before
      */
-    static ResultOrError<Topic> lookUpForCommit(
-            TopicAdmin topics, boolean hasOffsets, String name, List<Integer> partitions) {
-        return TopicName.parse(name)
-                .then(valid -> hasOffsets ? topics.find(valid, partitions) : topics.describe(valid));
+    static ResultOrError<Topic> findForCommit(
+            RunningCoordinator coordinator,
+            TopicAdmin topics,
+            String name,
+            Uuid id,
+            List<Integer> partitions,
+            boolean hasOffsets) {
+        return find(coordinator, name, () -> {
+            if (!id.equals(Uuid.ZERO_UUID)) {
+                return topics.find(TopicNameResolver.id(id));
+            }
+            return TopicName.parse(name)
+                    .then(valid -> hasOffsets ? topics.find(valid, partitions) : topics.describe(valid));
+        });
     }
 
     /** Finds a topic by name from the cache. Returns empty for an unknown topic. */
@@ -350,7 +364,11 @@ final class GroupOffsetRequestHandlers {
                     .map(OffsetDeleteRequestPartition::partitionIndex)
                     .toList();
             if (!source.entries().allows(TOPIC, asked.name())) {
-                response.addPartitions(asked.name(), partitions, each -> each, Errors.TOPIC_AUTHORIZATION_FAILED);
+                response.addPartitions(
+                        asked.name(),
+                        asked.partitions(),
+                        OffsetDeleteRequestPartition::partitionIndex,
+                        Errors.TOPIC_AUTHORIZATION_FAILED);
                 continue;
             }
             Optional<Topic> topic = topic(asked.name(), partitions);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupCurrentMemberAssignmentValue;
@@ -144,6 +145,14 @@ record GroupPart(
         }
         // The coordinator parses the names of the topics, but shares them within a group.
         return ofBytes(bytes + (long) topics * TOPIC_BYTES / 2);
+    }
+
+    /** Returns the part for the offsets of a Streams member's tasks. In the worst case, each has a map of its own. */
+    static GroupPart ofTaskOffsets(List<TaskOffset> offsets) {
+        return ofBytes(offsets.stream()
+                .mapToLong(offset ->
+                        TOPIC_BYTES + (long) COPIES * offset.subtopologyId().length())
+                .sum());
     }
 
     /** A consumer's subscription begins with a version and the number of its topics. Each name has at least 2 bytes. */

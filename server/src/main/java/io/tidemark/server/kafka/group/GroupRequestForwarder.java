@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.LeaveGroupRequest;
 import org.apache.kafka.common.requests.LeaveGroupResponse;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.SyncGroupResponse;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Passes the requests that concern consumer groups to Kafka's group coordinator. */
 public final class GroupRequestForwarder {
@@ -93,6 +93,7 @@ public final class GroupRequestForwarder {
         add(ApiKeys.OFFSET_FETCH, offsets::fetch);
         add(ApiKeys.OFFSET_DELETE, offsets::delete);
         add(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitApi(log.internalTopicWriter(), log.topics(), groups)::commit);
+        served.limit(ApiKeys.TXN_OFFSET_COMMIT, TxnOffsetCommitApi.MAX_VERSION);
     }
 
     private void addMembership(TopicAdmin topics) {

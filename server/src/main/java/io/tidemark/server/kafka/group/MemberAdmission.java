@@ -4,6 +4,7 @@ import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinato
 import io.tidemark.server.kafka.group.GroupMember.Protocol;
 import io.tidemark.server.kafka.group.MemberMemory.ClassicMember;
 import io.tidemark.server.kafka.group.MemberMemory.PromisedId;
+import io.tidemark.server.kafka.group.MemberMemory.TaskOffsets;
 import io.tidemark.server.kafka.network.ClientPattern;
 import io.tidemark.server.runtime.ServerEnvironment;
 import java.nio.ByteBuffer;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProt
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,6 +35,8 @@ import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTopologyKey;
 import org.apache.kafka.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
+import org.apache.kafka.coordinator.group.streams.StreamsGroupHeartbeatResult;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the {@linkplain MemberMemory memory} for a request of a member, before Kafka's coordinator gets it. Thread-safe. */
 final class MemberAdmission {
@@ -77,15 +81,57 @@ final class MemberAdmission {
         return heartbeat(coordinator, member, request.memberEpoch(), wanted, call);
     }
 
-    <T> CompletableFuture<T> heartbeat(
+    CompletableFuture<StreamsGroupHeartbeatResult> heartbeat(
             RunningCoordinator coordinator,
             StreamsGroupHeartbeatRequestData request,
-            Supplier<CompletableFuture<T>> call) {
+            Supplier<CompletableFuture<StreamsGroupHeartbeatResult>> call) {
         GroupMember member = new GroupMember(request.groupId(), request.memberId(), Protocol.STREAMS);
+        if (request.memberEpoch() < 0) {
+            // The member leaves, and the coordinator ignores its offsets.
+            return admitStreamsMember(coordinator, member, request, call);
+        }
+        var withOffsets = countingTaskOffsets(coordinator, member, false, request.taskOffsets(), call);
+        var withEndOffsets = countingTaskOffsets(coordinator, member, true, request.taskEndOffsets(), withOffsets);
+        return admitStreamsMember(coordinator, member, request, withEndOffsets);
+    }
+
+    /**
+     * Returns a call that first takes the memory for a list of offsets. The coordinator keeps the last list of a member.
+     *
+     * @param offsets null if they have not changed
+     */
+    private Supplier<CompletableFuture<StreamsGroupHeartbeatResult>> countingTaskOffsets(
+            RunningCoordinator coordinator,
+            GroupMember member,
+            boolean areEndOffsets,
+            @Nullable List<TaskOffset> offsets,
+            Supplier<CompletableFuture<StreamsGroupHeartbeatResult>> call) {
+        if (offsets == null) {
+            return call;
+        }
+        MemberMemory memory = groups.state(coordinator, member.groupId()).memberMemory();
+        TaskOffsets key = new TaskOffsets(member.memberId(), areEndOffsets);
+        GroupPart part = GroupPart.ofTaskOffsets(offsets);
+        Supplier<CompletableFuture<StreamsGroupHeartbeatResult>> counted =
+                () -> call.get().thenApply(result -> {
+                    if (result.data().errorCode() == Errors.NONE.code()) {
+                        memory.reported(member, key, part);
+                    }
+                    return result;
+                });
+        return () -> admit(coordinator, member.groupId(), key, part, counted);
+    }
+
+    private <T> CompletableFuture<T> admitStreamsMember(
+            RunningCoordinator coordinator,
+            GroupMember member,
+            StreamsGroupHeartbeatRequestData request,
+            Supplier<CompletableFuture<T>> call) {
         Optional<GroupPart> wanted = Optional.empty();
         if (request.memberEpoch() == 0 || request.clientTags() != null || request.processId() != null) {
-            wanted = Optional.of(
-                    GroupPart.of(member.metadataKey(), request.duplicate().setTopology(null)));
+            wanted = Optional.of(GroupPart.of(
+                    member.metadataKey(),
+                    request.duplicate().setTopology(null).setTaskOffsets(null).setTaskEndOffsets(null)));
         }
         ApiMessage key = new StreamsGroupTopologyKey().setGroupId(request.groupId());
         // All members send the same topology. The coordinator keeps the first one.

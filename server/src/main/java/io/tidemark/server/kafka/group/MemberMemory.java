@@ -47,6 +47,9 @@ final class MemberMemory {
     /** The key for a member id that a classic group has handed out. The coordinator forgets it after a timeout. */
     record PromisedId(String memberId) {}
 
+    /** The key for one of the two lists of offsets that a member of a Streams group reports. No record has them. */
+    record TaskOffsets(String memberId, boolean areEndOffsets) {}
+
     /** The memory for one request, until the coordinator has answered it. */
     final class Admission implements AutoCloseable {
         private final String groupId;
@@ -181,6 +184,13 @@ final class MemberMemory {
         change(groupId, group -> group.put(key, part));
     }
 
+    /** Counts the offsets of a member until it leaves. Does nothing if it has left already. */
+    synchronized void reported(GroupMember member, TaskOffsets key, GroupPart part) {
+        if (has(member.groupId(), member.metadataKey())) {
+            put(member.groupId(), key, part);
+        }
+    }
+
     /** Counts a classic member until a record of this generation, or of a later one, lacks it. */
     synchronized void joined(String groupId, ClassicMember member, int generation, GroupPart part) {
         change(groupId, group -> {
@@ -207,6 +217,8 @@ final class MemberMemory {
                         group.members().add(member.get());
                     } else if (member.isPresent() && key.equals(member.get().metadataKey())) {
                         group.members().remove(member.get());
+                        group.remove(new TaskOffsets(member.get().memberId(), false));
+                        group.remove(new TaskOffsets(member.get().memberId(), true));
                     } else if (key instanceof GroupMetadataKey) {
                         applyClassic(group, value.map(GroupMetadataValue.class::cast));
                     }

@@ -2,20 +2,15 @@ package io.tidemark.server.kafka.group;
 
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
-import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 
 /**
@@ -29,28 +24,6 @@ final class OffsetRecords {
 
     static CoordinatorRecord decode(Record record) {
         return SERDE.deserialize(record.key(), record.value());
-    }
-
-    /**
-     * Returns a copy of a transactional batch in which each offset has its topic's id. Kafka's coordinator leaves the
-     * id out, because a TxnOffsetCommit request has none.
-     */
-    static MemoryRecords withTopicIds(RecordBatch batch, Map<String, Uuid> topicIds) {
-        List<SimpleRecord> records = new ArrayList<>();
-        for (Record stored : batch) {
-            CoordinatorRecord record = decode(stored);
-            if (record.key() instanceof OffsetCommitKey key && record.value() != null) {
-                ((OffsetCommitValue) record.value().message())
-                        .setTopicId(topicIds.getOrDefault(key.topic(), Uuid.ZERO_UUID));
-            }
-            records.add(new SimpleRecord(stored.timestamp(), SERDE.serializeKey(record), SERDE.serializeValue(record)));
-        }
-        return MemoryRecords.withTransactionalRecords(
-                Compression.NONE,
-                batch.producerId(),
-                batch.producerEpoch(),
-                batch.baseSequence(),
-                records.toArray(SimpleRecord[]::new));
     }
 
     /**

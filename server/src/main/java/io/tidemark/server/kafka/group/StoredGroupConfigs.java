@@ -6,7 +6,6 @@ import io.tidemark.queue.group.GroupId;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -25,18 +24,15 @@ final class StoredGroupConfigs extends GroupConfigManager {
     /** A failing store may answer slowly. So after a failure, heartbeats go on without it for this time. */
     static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
-    private static final ShareGroupConfig SHARE_SETTINGS = ShareGroupConfig.fromProps(Map.of());
     private static final Logger LOG = LoggerFactory.getLogger(StoredGroupConfigs.class);
 
     private final GroupStore groups;
-    private final Map<String, ?> defaults;
     private final LongSupplier nanoTime;
     private volatile long pauseEndNanos;
 
     StoredGroupConfigs(GroupStore groups, GroupCoordinatorConfig settings, LongSupplier nanoTime) {
-        super(Map.of(), settings, SHARE_SETTINGS);
+        super(settings, ShareGroupConfig.fromProps(Map.of()));
         this.groups = groups;
-        this.defaults = settings.extractGroupConfigMap(SHARE_SETTINGS);
         this.nanoTime = nanoTime;
         this.pauseEndNanos = nanoTime.getAsLong();
     }
@@ -68,7 +64,7 @@ final class StoredGroupConfigs extends GroupConfigManager {
                 .flatMap(id -> groups.lastSeen(id).or(() -> tryRecent(id)))
                 .map(group -> group.config().overrides())
                 .filter(overrides -> !overrides.isEmpty())
-                .map(this::withDefaults);
+                .map(GroupConfig::new);
     }
 
     private Optional<Group> tryRecent(GroupId id) {
@@ -84,11 +80,5 @@ final class StoredGroupConfigs extends GroupConfigManager {
             LOG.error("cannot read the configs of a group", e);
         }
         return Optional.empty();
-    }
-
-    private GroupConfig withDefaults(Map<String, String> overrides) {
-        Map<String, Object> all = new HashMap<>(defaults);
-        all.putAll(overrides);
-        return new GroupConfig(all);
     }
 }

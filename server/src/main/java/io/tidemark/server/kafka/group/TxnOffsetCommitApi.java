@@ -1,7 +1,5 @@
 package io.tidemark.server.kafka.group;
 
-import static org.apache.kafka.common.resource.ResourceType.TOPIC;
-
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.common.KafkaError;
@@ -17,12 +15,8 @@ import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
@@ -30,10 +24,16 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Answers TxnOffsetCommit requests: offset commits that take effect when their transaction is committed. */
-final class TxnOffsetCommitApi {
+public final class TxnOffsetCommitApi {
+    /**
+     * Version 6 names topics by their ids. After a topic is deleted and created again, the Java client 4.4.0 keeps sending
+     * the old id, and retries UNKNOWN_TOPIC_ID forever. So the server does not announce that version.
+     */
+    public static final int MAX_VERSION = 5;
+
     /**
      * First request version for which the server adds the group's {@code __consumer_offsets} partition to the
      * transaction. Older clients add the partition themselves, with AddOffsetsToTxn.
@@ -60,11 +60,10 @@ final class TxnOffsetCommitApi {
 
     CompletableFuture<AbstractResponse> commit(
             RunningCoordinator coordinator, TxnOffsetCommitRequest request, ClientRequestContext source) {
-        TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
-        Map<String, Uuid> topicIds = new HashMap<>();
-        TxnOffsetCommitRequestData data = request.data()
-                .duplicate()
-                .setTopics(accepted(coordinator, request, source.entries(), response, topicIds));
+        TxnOffsetCommitResponse.Builder response =
+                TxnOffsetCommitResponse.newBuilder(/* useTopicIds= */ false);
+        TxnOffsetCommitRequestData data =
+                request.data().duplicate().setTopics(accepted(coordinator, request, source.entries(), response));
         if (data.topics().isEmpty()) {
             return CompletableFuture.completedFuture(response.build());
         }
@@ -83,7 +82,7 @@ final class TxnOffsetCommitApi {
                 ((ResultOrError.Success<ProducerAndTransactionNumber>) joined).value();
         return groups.writer()
                 .inTransaction(
-                        new Transaction(data.transactionalId(), adds, transaction, topicIds),
+                        new Transaction(data.transactionalId(), adds, transaction),
                         () -> coordinator
                                 .service()
                                 .commitTransactionalOffsets(source.context(), data, BufferSupplier.NO_CACHING))
@@ -91,17 +90,12 @@ final class TxnOffsetCommitApi {
                         request.version(), response.merge(committed).build()));
     }
 
-    /**
-     * Returns the requested partitions that can be committed. Adds an error to the response for each other one.
-     *
-     * @param topicIds receives the id of each topic that exists
-     */
+    /** Returns the requested partitions that can be committed. Adds an error to the response for each other one. */
     private List<TxnOffsetCommitRequestTopic> accepted(
             RunningCoordinator coordinator,
             TxnOffsetCommitRequest request,
             EntryPermissions permissions,
-            TxnOffsetCommitResponse.Builder response,
-            Map<String, Uuid> topicIds) {
+            TxnOffsetCommitResponse.Builder response) {
         String group = request.data().groupId();
         OffsetMemory memory = groups.state(coordinator, group).offsetMemory();
         OffsetCommitSize size = new OffsetCommitSize(group);
@@ -111,22 +105,34 @@ final class TxnOffsetCommitApi {
             List<Integer> partitions = asked.partitions().stream()
                     .map(TxnOffsetCommitRequestPartition::partitionIndex)
                     .toList();
-            if (!permissions.allows(TOPIC, asked.name())) {
-                response.addPartitions(asked.name(), partitions, each -> each, Errors.TOPIC_AUTHORIZATION_FAILED);
+            ResultOrError<Topic> found = permissions.topic(
+                    asked.name(),
+                    asked.topicId(),
+                    () -> GroupOffsetRequestHandlers.findForCommit(
+                            coordinator,
+                            topicAdmin,
+                            asked.name(),
+                            asked.topicId(),
+                            partitions,
+                            memory.hasAny(group, asked.name(), partitions)));
+            if (!(found instanceof ResultOrError.Success<Topic>(Topic topic))) {
+                response.addPartitions(
+                        asked.topicId(),
+                        asked.name(),
+                        asked.partitions(),
+                        TxnOffsetCommitRequestPartition::partitionIndex,
+                        GroupOffsetRequestHandlers.error(found));
                 continue;
             }
-            Optional<Topic> found = coordinator
-                    .topicUpdater()
-                    .find(() -> GroupOffsetRequestHandlers.lookUpForCommit(
-                            topicAdmin, memory.hasAny(group, asked.name(), partitions), asked.name(), partitions));
-            found.ifPresent(topic -> topicIds.put(asked.name(), TopicNameResolver.uuid(topic.id())));
-            TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic().setName(asked.name());
+            TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic()
+                    .setName(topic.name().value())
+                    .setTopicId(TopicNameResolver.uuid(topic.id()));
             for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {
                 int index = partition.partitionIndex();
-                if (found.filter(topic -> topic.hasPartition(index)).isEmpty()) {
-                    response.addPartition(asked.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-                } else if (!hasRoom || !memory.hasRoomFor(group, asked.name(), index, partition.committedMetadata())) {
-                    response.addPartition(asked.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
+                if (!topic.hasPartition(index)) {
+                    response.addPartition(valid.topicId(), valid.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                } else if (!hasRoom || !memory.hasRoomFor(group, valid.name(), index, partition.committedMetadata())) {
+                    response.addPartition(valid.topicId(), valid.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
                     size.add(valid.name(), partition.committedMetadata());
                     valid.partitions().add(partition.duplicate());

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
-import org.apache.kafka.common.utils.ByteUtils;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Refuses a request that names the same thing thousands of times, before Kafka's parser sees it.
@@ -39,6 +39,7 @@ final class RepeatedKeys {
             ApiKeys.DELETE_RECORDS,
             ApiKeys.DELETE_TOPICS,
             ApiKeys.DESCRIBE_LOG_DIRS,
+            ApiKeys.DESCRIBE_PRODUCERS,
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
             ApiKeys.ELECT_LEADERS,
             ApiKeys.END_QUORUM_EPOCH,

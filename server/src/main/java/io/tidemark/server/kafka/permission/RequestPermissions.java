@@ -45,7 +45,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The permissions that each served request needs. They are those of a Kafka 4.3.1 broker. */
+/** The permissions that each served request needs. They are those of a Kafka 4.4 broker. */
 public final class RequestPermissions {
     private RequestPermissions() {}
 

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -36,7 +37,8 @@ final class KafkaGroupConfigTest {
                             .mapToObj(Long::toString),
                     Arrays.stream((";+7; 007 ;1.0;1e3;0x10;true; FALSE;yes;latest; earliest ;LATEST;none;by_duration;"
                                     + "by_duration:;by_duration:PT0S;by_duration:p1dt2.5s;by_duration:-PT1S;"
-                                    + "by_duration:P1Y;by_duration: PT1S;read_committed;READ_COMMITTED;read_uncommitted")
+                                    + "by_duration:P1Y;by_duration: PT1S;read_committed;READ_COMMITTED;read_uncommitted;"
+                                    + "sticky;Sticky;zone,rack; zone , rack ;zone,zone;zone,;,")
                             .split(";")))
             .toList();
 
@@ -44,17 +46,29 @@ final class KafkaGroupConfigTest {
         return Arrays.stream(GroupConfigKey.values()).filter(GroupConfigKey::isKnownToKafka);
     }
 
+    /** Kafka checks the name of a dead-letter topic only when it writes there; see DeadLettersMatchKafkaIT. */
+    static Stream<GroupConfigKey> keysThatKafkaValidates() {
+        return keys().filter(key -> key != GroupConfigKey.DEAD_LETTER_TOPIC);
+    }
+
     @Test
     void namesAndDefaultsAreKafkas() {
         Map<String, String> defaults = new HashMap<>();
-        KAFKA.defaultValues().forEach((name, value) -> defaults.put(name, value.toString()));
+        for (ConfigDef.ConfigKey key : KAFKA.configKeys().values()) {
+            if (!key.internalConfig && key.defaultValue != null) {
+                defaults.put(key.name, ConfigDef.convertToString(key.defaultValue, key.type));
+            }
+        }
+        // Without a value of its own, a group uses the first assignor of the broker.
+        defaults.put(
+                "streams.assignor.name", SETTINGS.streamsGroupAssignorNames().getFirst());
 
         assertThat(keys().map(key -> Map.entry(key.configName(), key.defaultValue())))
                 .containsExactlyInAnyOrderElementsOf(defaults.entrySet());
     }
 
     @ParameterizedTest
-    @MethodSource("keys")
+    @MethodSource("keysThatKafkaValidates")
     void valueIsAcceptedAndReadAsInKafka(GroupConfigKey key) {
         for (String value : VALUES) {
             Map<String, String> given = Map.of(key.configName(), value);
@@ -86,7 +100,9 @@ final class KafkaGroupConfigTest {
     private static Optional<String> kafkas(Map<String, String> given, GroupConfigKey key) {
         try {
             org.apache.kafka.coordinator.group.GroupConfig.validate(given, SETTINGS, WIDEST_LOCKS);
-            return Optional.of(String.valueOf(KAFKA.parse(given).get(key.configName())));
+            return Optional.of(ConfigDef.convertToString(
+                    KAFKA.parse(given).get(key.configName()),
+                    Objects.requireNonNull(KAFKA.configKeys().get(key.configName())).type));
         } catch (KafkaException refused) {
             return Optional.empty();
         }

@@ -23,7 +23,7 @@ final class StoredGroupConfigsTest {
     private final FaultInjector calls = new FaultInjector();
     private final StoredGroupConfigs configs = new StoredGroupConfigs(
             env.process(calls).groups(),
-            new GroupCoordinatorConfig(CoordinatorSettings.with(Map.of("group.streams.num.standby.replicas", "1"))),
+            new GroupCoordinatorConfig(CoordinatorSettings.with(Map.of())),
             () -> Duration.between(TestEnvironment.START, env.now()).toNanos());
 
     @Test
@@ -53,8 +53,8 @@ final class StoredGroupConfigsTest {
 
         assertThat(sessionTimeout()).isEqualTo(7_000);
         assertThat(configs.groupConfig(GROUP).orElseThrow().streamsNumStandbyReplicas())
-                .as("a setting of the server")
-                .isEqualTo(1);
+                .as("a config that the group leaves to the server")
+                .isEmpty();
     }
 
     @Test
@@ -95,7 +95,10 @@ final class StoredGroupConfigsTest {
     }
 
     private int sessionTimeout() {
-        return configs.groupConfig(GROUP).orElseThrow().consumerSessionTimeoutMs();
+        return configs.groupConfig(GROUP)
+                .orElseThrow()
+                .consumerSessionTimeoutMs()
+                .orElseThrow();
     }
 
     private void storeSessionTimeout(int ms) {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.MessageUtil;
-import org.apache.kafka.common.utils.ImplicitLinkedHashCollection;
+import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 import org.junit.jupiter.api.Test;
 
 final class RepeatedKeysTest {

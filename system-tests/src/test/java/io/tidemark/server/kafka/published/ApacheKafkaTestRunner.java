@@ -32,6 +32,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 @Tag("kafka")
 abstract class ApacheKafkaTestRunner {
     private static final String BROKER_OBJECT = "uses the object of a broker, which Tidemark lacks";
+    private static final String MOCKS = "tests only Kafka's tool, with a mock in place of a broker";
     private static final String TAKEOVER =
             "stops one of several brokers; MultiServerGroupsIT does the same with servers of Tidemark";
     private static final String NO_LEADER =
@@ -66,6 +67,9 @@ abstract class ApacheKafkaTestRunner {
     private static final Map<String, String> LEFT_OUT = Map.ofEntries(
             Map.entry("testAsyncConsumerFetchInvalidOffset", CLIENT_WAITS),
             Map.entry("testAsyncConsumerCloseLeavesGroupOnInterrupt", CLIENT_STAYS),
+            Map.entry("testExecuteSuccessOutputWithMockAdmin", MOCKS),
+            Map.entry("testExecutePartitionErrorWithMockAdmin", MOCKS),
+            Map.entry("testExecuteDuplicatePartitionsWithoutCluster", MOCKS),
             Map.entry("testUniqueProducerIds", BROKER_OBJECT),
             Map.entry("testClassicConsumerCloseOnBrokerShutdown", BROKER_OBJECT),
             Map.entry("testAsyncConsumerCloseOnBrokerShutdown", BROKER_OBJECT),

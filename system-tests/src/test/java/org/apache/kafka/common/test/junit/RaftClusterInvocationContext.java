@@ -280,6 +280,22 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             throw noBroker();
         }
 
+        @Override
+        public void restartBrokersWithSwappedClientListenerPorts(int first, int second) {
+            throw noBroker();
+        }
+
+        @Override
+        public void restartBroker(int brokerId, Map<String, Object> configs) {
+            throw noBroker();
+        }
+
+        /** The server has no TLS, so clients need no further settings. */
+        @Override
+        public Map<String, Object> setClientSslConfig(Map<String, Object> configs) {
+            return configs;
+        }
+
         private static UnsupportedOperationException noBroker() {
             return new UnsupportedOperationException("There are no brokers and controllers.");
         }
