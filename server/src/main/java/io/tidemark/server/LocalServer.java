@@ -129,7 +129,8 @@ public final class LocalServer implements AutoCloseable {
         return listen(stores, SystemEnvironment.create(), options);
     }
 
-    private static LocalServer listen(ItemAndObjectStores stores, ServerEnvironment system, ServerOptions options)
+    /** A test calls this to give the server another clock. */
+    static LocalServer listen(ItemAndObjectStores stores, ServerEnvironment system, ServerOptions options)
             throws StartupException {
         LocalServer server;
         try {

@@ -61,7 +61,7 @@ class ReleasedDirectoriesTest {
     }
 
     @Test
-    void directoryOfTheNewestReleaseAnswersLikeIt() throws IOException {
+    void directoryOfRelease0110AnswersLikeIt() throws IOException {
         ReleasedSample sample = ReleasedSample.ofRelease("0.11.0", directory);
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             new MigratedSample(sample, store.objects(), store.items()).assertAnswersLikeItsRelease();

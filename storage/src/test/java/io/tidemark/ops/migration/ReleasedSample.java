@@ -23,7 +23,7 @@ public record ReleasedSample(int layout, Path data, List<String> answers) {
         return unpack("layout-" + layout, layout, into);
     }
 
-    /** Unpacks what a release from 0.4.0 on has written, as a clean stop has left it. It has all that earlier ones have. */
+    /** Unpacks what a release from 0.4.0 to 0.11.0 has written, as a clean stop has left it. It has all that earlier ones have. */
     public static ReleasedSample ofRelease(String version, Path into) throws IOException {
         return switch (version) {
             case "0.4.0" -> stopped(4, into);
@@ -35,6 +35,12 @@ public record ReleasedSample(int layout, Path data, List<String> answers) {
     }
 
     private static ReleasedSample unpack(String name, int layout, Path into) throws IOException {
+        unzip(name, into);
+        return new ReleasedSample(layout, into.resolve("data"), Files.readAllLines(into.resolve("answers.txt")));
+    }
+
+    /** Unpacks any sample, also one from 0.12.0 on, which has other files. */
+    public static void unzip(String name, Path into) throws IOException {
         InputStream archive = ReleasedSample.class.getResourceAsStream("/releases/" + name + ".zip");
         try (ZipInputStream zip = new ZipInputStream(Objects.requireNonNull(archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -45,7 +51,6 @@ public record ReleasedSample(int layout, Path data, List<String> answers) {
                 }
             }
         }
-        return new ReleasedSample(layout, into.resolve("data"), Files.readAllLines(into.resolve("answers.txt")));
     }
 
     /** Unpacks the directory as {@code kill -9} has left it. */
