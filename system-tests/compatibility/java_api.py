@@ -125,8 +125,8 @@ def japicmp() -> Path:
 
 
 def own_jars(build: Path) -> list[str]:
-    """Returns the jars with Tidemark's classes. Release 0.11.0 has them all in server.jar."""
-    return sorted(map(str, [*build.glob("server.jar"), *build.glob("lib/tidemark-*.jar")]))
+    """Returns the jars with Tidemark's classes."""
+    return sorted(map(str, build.glob("lib/tidemark-*.jar")))
 
 
 def class_path(build: Path) -> str:

@@ -143,10 +143,7 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
                 queue.config().copiesDeadRecords() ? found.record() : StoredRecord.withoutContent(offset, 0);
         int deliveries = lease.mark(offset).deliveries();
         String message = reasons.apply(offset)
-                .orElse(
-                        deliveries >= queue.config().deliveryCountLimit()
-                                ? LIMIT_REACHED
-                                : REJECTED);
+                .orElse(deliveries >= queue.config().deliveryCountLimit() ? LIMIT_REACHED : REJECTED);
         List<RecordHeader> headers = new ArrayList<>(content.headers());
         headers.removeIf(header -> header.name().startsWith(DeadLetterNames.QUEUE_HEADER_PREFIX));
         headers.add(header("topic", queue.topic().name()));

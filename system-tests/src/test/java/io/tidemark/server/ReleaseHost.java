@@ -29,11 +29,11 @@ final class ReleaseHost implements AutoCloseable {
     /**
      * A build of Tidemark.
      *
-     * @param sources the root of its source tree
+     * @param deliverer the class or the source file of its {@link SubscriptionDeliverer}, which uses internal classes
      */
-    record Release(String classPath, Path sources) {
+    record Release(String classPath, String deliverer) {
         static Release today() {
-            return new Release(System.getProperty("java.class.path"), Path.of(".."));
+            return new Release(System.getProperty("java.class.path"), SubscriptionDeliverer.class.getName());
         }
 
         static Release last() throws IOException, InterruptedException {
@@ -51,7 +51,9 @@ final class ReleaseHost implements AutoCloseable {
             // The folder is the last line, after the messages of a build.
             List<String> lines = output.lines().toList();
             String built = lines.getLast() + "/server/target/local";
-            return new Release(String.join(File.pathSeparator, built + "/*", built + "/lib/*"), Path.of(lines.getLast()));
+            return new Release(
+                    String.join(File.pathSeparator, built + "/*", built + "/lib/*"),
+                    lines.getLast() + "/system-tests/src/test/java/io/tidemark/server/SubscriptionDeliverer.java");
         }
 
         /** Starts a command of this release on the stores. */
@@ -67,10 +69,8 @@ final class ReleaseHost implements AutoCloseable {
             return launch(main.getName(), arguments);
         }
 
-        /** The deliverer uses internal classes, so each release runs its own. */
         ServerProcess runDeliverer(String... arguments) throws IOException {
-            Path source = sources.resolve("system-tests/src/test/java/io/tidemark/server/SubscriptionDeliverer.java");
-            return launch(source.toString(), arguments);
+            return launch(deliverer, arguments);
         }
 
         private ServerProcess launch(String classOrSource, String... arguments) throws IOException {

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A process that takes the place of the function {@code deliver}, because a server on AWS delivers nothing. It runs with the
- * jars of today or of the last release, and appends each delivered value to a file, after its own name.
+ * A process that takes the place of the function {@code deliver}, because a server on AWS delivers nothing. It appends
+ * each delivered value to a file, after its own name. The tests of the next release run this file from its source.
  *
  * <p>Arguments: endpoint, table, bucket, the file, and the name. It ends when a file with its name exists beside that file.
  */

@@ -15,7 +15,6 @@ import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
-import io.tidemark.server.kafka.transaction.AddPartitionsToTxnApi;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.server.kafka.transaction.AddPartitionsToTxnApi;
-import io.tidemark.server.kafka.group.TxnOffsetCommitApi;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.TestCertificates;
+import io.tidemark.server.kafka.group.TxnOffsetCommitApi;
+import io.tidemark.server.kafka.transaction.AddPartitionsToTxnApi;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

@@ -6,7 +6,6 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Optional;
 import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.ConditionWaiter;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -169,7 +169,8 @@ final class DeadLettersMatchKafkaIT {
         assertThat(kafka.deadLetters()).isEmpty();
 
         try (KafkaShareConsumer<String, String> consumer = tidemark.acknowledge(0, List.of(REJECT))) {
-            assertThat(tidemark.lag(0)).hasValueSatisfying(lag -> assertThat(lag).isPositive());
+            assertThat(tidemark.lag(0))
+                    .hasValueSatisfying(lag -> assertThat(lag).isPositive());
             tidemark.configure(ConfigResource.Type.TOPIC, deadLetterTopic, Map.of("cleanup.policy", "delete"));
             tidemark.awaitFinished(consumer, 0);
         }

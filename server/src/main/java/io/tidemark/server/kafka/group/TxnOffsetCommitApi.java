@@ -60,8 +60,7 @@ public final class TxnOffsetCommitApi {
 
     CompletableFuture<AbstractResponse> commit(
             RunningCoordinator coordinator, TxnOffsetCommitRequest request, ClientRequestContext source) {
-        TxnOffsetCommitResponse.Builder response =
-                TxnOffsetCommitResponse.newBuilder(/* useTopicIds= */ false);
+        TxnOffsetCommitResponse.Builder response = TxnOffsetCommitResponse.newBuilder(/* useTopicIds= */ false);
         TxnOffsetCommitRequestData data =
                 request.data().duplicate().setTopics(accepted(coordinator, request, source.entries(), response));
         if (data.topics().isEmpty()) {
