@@ -62,8 +62,10 @@ class RowMerge:
                     group[index] = merge(group[index], cell)
         self._check_limits()
 
-    def sorted_groups(self) -> list[tuple[Key, list[Any]]]:
-        return sorted(self._groups.items(), key=lambda item: [part for name in item[0] for part in _rank_of(name)])
+    def sorted_groups(self) -> Iterable[tuple[Key, list[Any]]]:
+        # Python compares flat tuples much faster than nested ones, or lists.
+        keys = sorted(self._groups, key=lambda key: sum(map(_rank_of, key), ()))
+        return ((key, self._groups[key]) for key in keys)
 
     def _merge_last(self, old: list[Any] | None, new: list[Any]) -> list[Any]:
         """A cell begins with the timestamp, the partition and the offset, so the later one is the greater list."""
