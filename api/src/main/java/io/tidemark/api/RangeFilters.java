@@ -4,7 +4,10 @@ import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.json.ExactKeyFilter;
 import io.tidemark.api.json.KeyFilter;
 import io.tidemark.api.json.RecordSearch;
+import io.tidemark.common.Bytes;
+import io.tidemark.range.FilterId;
 import io.tidemark.range.RecordFilter;
+import io.tidemark.range.StoredTextFilter;
 import io.tidemark.range.Uncompared;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
@@ -13,11 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Selects the records that meet all of the parameters {@code exact_key}, {@code key}, {@code filters} and {@code search}. Thread-safe. */
+/** Selects the records that meet all parameters of a read about their content. Thread-safe. */
 record RangeFilters(List<RecordFilter> all) implements RecordFilter {
+    /** Each step of a search for a text whose letter case is ignored copies that text. */
+    private static final int MAX_CASELESS_BYTES = 1_000;
+
     /** Returns the filter for one page; empty if none of the parameters is given. */
     static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
         List<RecordFilter> all = Stream.of(
+                        contains(parameters),
                         ExactKeyFilter.of(parameters),
                         KeyFilter.of(parameters, schemas),
                         PatternFilter.of(parameters, schemas),
@@ -27,14 +34,30 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
         return all.size() < 2 ? all.stream().findFirst() : Optional.of(new RangeFilters(all));
     }
 
-    @Override
-    public String id() {
-        return RecordFilter.joinIds(ids());
+    /** A page token is bound to {@code ignore_case} through this filter, so that parameter alone gives one too. */
+    private static Optional<RecordFilter> contains(QueryParameters parameters) {
+        List<Bytes> spellings = Stream.concat(
+                        parameters.text("contains").stream(), parameters.withSpaces("contains").stream())
+                .map(Bytes::utf8)
+                .toList();
+        boolean ignoresCase = parameters.flag("ignore_case");
+        if (ignoresCase && spellings.stream().anyMatch(text -> text.size() > MAX_CASELESS_BYTES)) {
+            throw parameters.invalid(
+                    "contains", "can have " + MAX_CASELESS_BYTES + " bytes with ignore_case: search for a part of it");
+        }
+        return spellings.isEmpty() && !ignoresCase
+                ? Optional.empty()
+                : Optional.of(new StoredTextFilter(spellings, ignoresCase));
     }
 
     @Override
-    public List<String> ids() {
-        return all.stream().map(RecordFilter::id).toList();
+    public String id() {
+        return tokenId().toString();
+    }
+
+    @Override
+    public FilterId tokenId() {
+        return all.stream().map(RecordFilter::tokenId).reduce(FilterId.NONE, FilterId::and);
     }
 
     @Override

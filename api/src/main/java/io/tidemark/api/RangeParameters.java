@@ -6,7 +6,6 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.json.ListOffsetsJson;
 import io.tidemark.api.json.TimestampParser;
-import io.tidemark.common.Bytes;
 import io.tidemark.common.ErrorName;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.range.RangeQuery;
@@ -25,9 +24,6 @@ import java.util.function.Function;
 
 /** Reads the parameters that reads, stats and histograms have in common. */
 final class RangeParameters {
-    /** The search of each partition keeps a copy of a text whose letter case is ignored. */
-    private static final int MAX_CASELESS_BYTES = 1_000;
-
     /** The time zone of a request that names none. Page tokens are bound to its id, which is not that of the offset. */
     static final ZoneId UTC = ZoneId.of("UTC");
 
@@ -95,20 +91,7 @@ final class RangeParameters {
             RangeQuery.Order order,
             boolean follows,
             SchemaLookup schemas) {
-        Optional<Bytes> contains = parameters.text("contains").map(Bytes::utf8);
-        boolean ignoresCase = parameters.flag("ignore_case");
-        if (ignoresCase && contains.orElse(Bytes.EMPTY).size() > MAX_CASELESS_BYTES) {
-            throw parameters.invalid(
-                    "contains", "can have " + MAX_CASELESS_BYTES + " bytes with ignore_case: search for a part of it");
-        }
-        return new RangeQuery(
-                selection,
-                contains,
-                order,
-                follows,
-                ignoresCase,
-                RangeFilters.of(parameters, schemas),
-                parameters.withSpaces("contains").map(Bytes::utf8));
+        return new RangeQuery(selection, RangeFilters.of(parameters, schemas), order, follows);
     }
 
     static Optional<SplitPlan.Limits> splitLimits(ApiRequest request, QueryParameters parameters) {

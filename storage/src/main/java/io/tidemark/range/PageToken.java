@@ -96,21 +96,17 @@ final class PageToken {
     /** @param prefix tells a histogram from a read, and from one with other buckets */
     private static int hash(String prefix, RangeQuery query) {
         RangeSelection selection = query.selection();
-        // Tokens do not expire, so the hash of a query in which letter case counts must stay as it was released.
-        String fields = "%s %s %s %s %s %s%s%s "
+        // Tokens do not expire, so this text must stay as it was released.
+        String fields = "%s %s %s %s %s %s"
                 .formatted(
                         new TreeSet<>(selection.partitions()),
                         selection.times().fromMs().orElse(-1L),
                         selection.times().toMs().orElse(-1L),
                         selection.isolation(),
                         query.order(),
-                        query.follows(),
-                        query.ignoresCase() ? ",caseless" : "",
-                        query.contentId()
-                                .map(id -> "," + id.length() + "," + id)
-                                .orElse(""));
+                        query.follows());
         return Bytes.concat(
-                        List.of(Bytes.utf8(prefix + fields), query.contains().orElse(Bytes.EMPTY)))
+                        List.of(Bytes.utf8(prefix + fields), query.contentId().encode()))
                 .crc32c();
     }
 

@@ -2,10 +2,8 @@ package io.tidemark.range;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.record.StoredRecord;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** A test that selects the records of one page of a time range. Several threads call it at once. */
 public interface RecordFilter {
@@ -27,17 +25,9 @@ public interface RecordFilter {
     /** Returns a text that differs between filters that select different records. A page token is bound to it. */
     String id();
 
-    /** Returns the ids of the filters that this one combines, or else its own id. */
-    default List<String> ids() {
-        return List.of(id());
-    }
-
-    /** Returns one id for several. A single id stays as it is, because stored page tokens depend on it. */
-    static String joinIds(List<String> ids) {
-        if (ids.size() == 1) {
-            return ids.getFirst();
-        }
-        return ids.stream().map(id -> id.length() + " " + id).collect(Collectors.joining());
+    /** Returns the {@link #id} in the form that combines with those of other filters. */
+    default FilterId tokenId() {
+        return FilterId.of(id());
     }
 
     /** Returns whether the record is wanted. The answer must be right also after {@link #isSpent}. */

@@ -232,11 +232,9 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         RangeQuery query = new RangeQuery(
                 new RangeSelection(
                         topic.name(), Set.of(), Optional.empty(), Optional.empty(), IsolationLevel.READ_COMMITTED),
-                Optional.empty(),
+                key.map(RecordFilter::ofKey),
                 order,
-                false,
-                false,
-                key.map(RecordFilter::ofKey));
+                false);
         List<RangePage> pages = new ArrayList<>();
         Optional<String> token = Optional.empty();
         do {

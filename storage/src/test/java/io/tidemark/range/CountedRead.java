@@ -50,12 +50,6 @@ final class CountedRead {
 
     static RangeQuery search(TimedLog log, RangeQuery.Order order, LongPredicate offsets) {
         RecordFilter filter = new CountedFilter("offsets", record -> offsets.test(record.offset()), Integer.MAX_VALUE);
-        return new RangeQuery(
-                query(log, TimeRange.ALL, order).selection(),
-                Optional.empty(),
-                order,
-                false,
-                false,
-                Optional.of(filter));
+        return new RangeQuery(query(log, TimeRange.ALL, order).selection(), Optional.of(filter), order, false);
     }
 }

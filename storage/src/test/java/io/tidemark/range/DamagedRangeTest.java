@@ -148,8 +148,11 @@ class DamagedRangeTest {
     @Test
     void histogramThatMustReadTheDamageNamesIt() {
         log.damageBatch(log.partition(0), 3);
-        RangeQuery search =
-                new RangeQuery(log.select(TimeRange.ALL), Optional.of(Bytes.utf8("x")), RangeQuery.Order.TIME, false);
+        RangeQuery search = new RangeQuery(
+                log.select(TimeRange.ALL),
+                Optional.of(StoredTextFilter.of(Bytes.utf8("x"))),
+                RangeQuery.Order.TIME,
+                false);
 
         assertNamesDamage(log.reader.histogram(search, 1, Optional.empty(), RequestDeadline.NONE), 3);
     }

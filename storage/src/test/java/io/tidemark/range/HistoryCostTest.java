@@ -42,8 +42,11 @@ final class HistoryCostTest {
     }
 
     private Cost costOfSearch() {
-        RangeQuery query =
-                new RangeQuery(log.select(TimeRange.ALL), Optional.of(Bytes.utf8("a-1")), RangeQuery.Order.TIME, false);
+        RangeQuery query = new RangeQuery(
+                log.select(TimeRange.ALL),
+                Optional.of(StoredTextFilter.of(Bytes.utf8("a-1"))),
+                RangeQuery.Order.TIME,
+                false);
         StoreUsage before = log.usage.reading();
         long pages = 0;
         Optional<String> token = Optional.empty();

@@ -86,7 +86,7 @@ final class KeyIndexSimulationTest {
         TestProcess reader = random.nextBoolean() ? log.process() : log.process(new FaultInjector().local());
         List<List<?>> answers = new ArrayList<>();
         for (RecordFilter filter : List.of(key, KeyedLog.scanning(key))) {
-            RangeQuery query = new RangeQuery(selection, Optional.empty(), order, false, false, Optional.of(filter));
+            RangeQuery query = new RangeQuery(selection, Optional.of(filter), order, false);
             List<RangeRecord> records = KeyedLog.records(reader, query, Integer.MAX_VALUE, 1 + random.nextInt(5));
             if (order == RangeQuery.Order.TIME) {
                 // With late records, this order promises only that of each partition.

@@ -119,11 +119,9 @@ final class KeyedLog extends TestEnvironment {
     RangeQuery query(RecordFilter filter, RangeQuery.Order order, TimeRange times) {
         return new RangeQuery(
                 new RangeSelection(topic.name(), Set.of(), times, IsolationLevel.READ_COMMITTED),
-                Optional.empty(),
+                Optional.of(filter),
                 order,
-                false,
-                false,
-                Optional.of(filter));
+                false);
     }
 
     Read read(RangeQuery query, int limit) {

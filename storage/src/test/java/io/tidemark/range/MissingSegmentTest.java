@@ -39,8 +39,11 @@ final class MissingSegmentTest {
 
     @Test
     void histogramNamesTheObject() {
-        RangeQuery search =
-                new RangeQuery(log.select(TimeRange.ALL), Optional.of(Bytes.utf8("x")), RangeQuery.Order.TIME, false);
+        RangeQuery search = new RangeQuery(
+                log.select(TimeRange.ALL),
+                Optional.of(StoredTextFilter.of(Bytes.utf8("x"))),
+                RangeQuery.Order.TIME,
+                false);
 
         assertNamesObject(log.reader.histogram(search, 1, Optional.empty(), RequestDeadline.NONE));
     }

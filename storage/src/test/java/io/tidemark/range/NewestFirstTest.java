@@ -130,7 +130,11 @@ class NewestFirstTest {
     }
 
     private RangeQuery search(String text) {
-        return new RangeQuery(log.select(TimeRange.ALL), Optional.of(Bytes.utf8(text)), RangeQuery.Order.NEWEST, false);
+        return new RangeQuery(
+                log.select(TimeRange.ALL),
+                Optional.of(StoredTextFilter.of(Bytes.utf8(text))),
+                RangeQuery.Order.NEWEST,
+                false);
     }
 
     private static Bytes batch(CompressionCodec codec, String value, long... timestampsMs) {

@@ -167,12 +167,10 @@ final class OverlappingSearchTest {
         RemoteProcess process = new RemoteProcess(log);
         RangeQuery query = new RangeQuery(
                 CountedRead.query(log, TimeRange.ALL, Order.NEWEST).selection(),
-                Optional.empty(),
-                Order.NEWEST,
-                false,
-                false,
                 Optional.of(new CountedFilter(
-                        "small", record -> record.value().orElseThrow().size() == 1, 50_000)));
+                        "small", record -> record.value().orElseThrow().size() == 1, 50_000)),
+                Order.NEWEST,
+                false);
 
         process.cost(() ->
                 records.addAll(value(process.tidemark.readRange(query, Optional.empty(), CountedRead.limits(1_000)))

@@ -98,11 +98,9 @@ class RandomTimeRangeTest {
                         new TimeRange(Optional.empty(), Optional.of(random.nextLong(RandomLog.TIME_SPAN_MS)));
                 RangeQuery query = new RangeQuery(
                         log.select(before, IsolationLevel.READ_COMMITTED),
-                        Optional.empty(),
+                        Optional.of(new CountedFilter("key", hasKey, Integer.MAX_VALUE)),
                         Order.NEWEST,
-                        false,
-                        false,
-                        Optional.of(new CountedFilter("key", hasKey, Integer.MAX_VALUE)));
+                        false);
 
                 RangePage page = value(log.tidemark.readRange(query, Optional.empty(), RangeTestTopic.limits(1)));
 
@@ -160,7 +158,8 @@ class RandomTimeRangeTest {
             Uncompared expected =
                     count == 0 ? Uncompared.NONE : new Uncompared(count, Optional.of(CountedFilter.EXAMPLE));
             for (Order order : Order.values()) {
-                RangeQuery query = new RangeQuery(selection, Optional.of(Bytes.utf8("y-1")), order, false);
+                RangeQuery query =
+                        new RangeQuery(selection, Optional.of(StoredTextFilter.of(Bytes.utf8("y-1"))), order, false);
                 Uncompared sum = Uncompared.NONE;
                 Optional<String> token = Optional.empty();
                 do {
@@ -296,13 +295,15 @@ class RandomTimeRangeTest {
         return new RangeQuery(
                 log.select(
                         times, random.nextBoolean() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED),
-                Optional.of(Bytes.utf8(random.nextBoolean() ? "y-1" : "ue-2")).filter(any -> random.nextInt(3) == 0),
+                Optional.of(Bytes.utf8(random.nextBoolean() ? "y-1" : "ue-2"))
+                        .filter(any -> random.nextInt(3) == 0)
+                        .map(StoredTextFilter::of),
                 ORDERS.get(random.nextInt(ORDERS.size())),
                 false);
     }
 
     private static List<Row> scan(RandomLog log, RangeQuery query) {
-        String text = query.contains().map(Bytes::utf8).orElse("");
+        String text = query.filter().map(RecordFilter::id).orElse("");
         return log.scan(query.selection().isolation()).stream()
                 .filter(row -> isIn(query.selection().times(), row))
                 .filter(row -> Stream.of(row.record().key(), row.record().value())
@@ -312,12 +313,12 @@ class RandomTimeRangeTest {
 
     /** Lets a filter do the search for keys. It is spent after a few records, or at once. */
     private static RangeQuery withFilter(RangeQuery query, Random random) {
-        if (!query.contains().equals(Optional.of(Bytes.utf8("y-1")))) {
+        if (!query.filter().map(RecordFilter::id).equals(Optional.of("y-1"))) {
             return query;
         }
         RecordFilter filter = new CountedFilter(
                 "keys", record -> record.key().orElseThrow().utf8().contains("y-1"), random.nextInt(40));
-        return new RangeQuery(query.selection(), Optional.empty(), query.order(), false, false, Optional.of(filter));
+        return new RangeQuery(query.selection(), Optional.of(filter), query.order(), false);
     }
 
     /** Reads all pages. Some have no time at all, and must advance all the same. */

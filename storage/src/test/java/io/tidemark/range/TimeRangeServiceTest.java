@@ -154,7 +154,8 @@ class TimeRangeServiceTest {
         for (int i = 0; i < 70; i++) {
             log.append(0, 1 << 20, i);
         }
-        RangeQuery search = new RangeQuery(all.selection(), Optional.of(Bytes.utf8("x")), all.order(), false);
+        RangeQuery search =
+                new RangeQuery(all.selection(), Optional.of(StoredTextFilter.of(Bytes.utf8("x"))), all.order(), false);
         PageLimits limits = new PageLimits(10, 2 << 20, RangeTestTopic::sizeOf, RequestDeadline.NONE);
 
         RangePage first = value(log.reader.readRange(search, FIRST, limits));
@@ -277,8 +278,7 @@ class TimeRangeServiceTest {
         int pages = 0;
         do {
             RecordFilter even = new CountedFilter("even", record -> record.timestampMs() % 2 == 0, 100);
-            RangeQuery query = new RangeQuery(
-                    wide.select(TimeRange.ALL), Optional.empty(), all.order(), false, false, Optional.of(even));
+            RangeQuery query = new RangeQuery(wide.select(TimeRange.ALL), Optional.of(even), all.order(), false);
             histogram = value(wide.reader.histogram(query, 1, token, RequestDeadline.NONE));
             assertThat(200L)
                     .isBetween(

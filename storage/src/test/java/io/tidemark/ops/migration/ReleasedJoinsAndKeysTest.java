@@ -169,8 +169,7 @@ class ReleasedJoinsAndKeysTest {
         RangeSelection all =
                 new RangeSelection(new TopicName(topic), Set.of(), TimeRange.ALL, IsolationLevel.READ_COMMITTED);
         RecordFilter filter = RecordFilter.ofKey(Bytes.utf8("key " + key));
-        RangeQuery query =
-                new RangeQuery(all, Optional.empty(), RangeQuery.Order.TIME, false, false, Optional.of(filter));
+        RangeQuery query = new RangeQuery(all, Optional.of(filter), RangeQuery.Order.TIME, false);
         PageLimits limits = new PageLimits(2, 1 << 20, record -> 100, RequestDeadline.NONE);
         List<String> values = new ArrayList<>();
         Optional<String> token = Optional.empty();

@@ -372,11 +372,9 @@ final class RestorableLog {
         RangeQuery query = new RangeQuery(
                 new RangeSelection(
                         ORDERS.topic(), Set.of(), Optional.empty(), Optional.empty(), IsolationLevel.READ_COMMITTED),
-                Optional.empty(),
+                key.map(RecordFilter::ofKey),
                 order,
-                false,
-                false,
-                key.map(RecordFilter::ofKey));
+                false);
         TestProcess reader = process();
         List<StoredRecord> records = new ArrayList<>();
         Optional<String> token = Optional.empty();
