@@ -567,6 +567,7 @@ paths:
           in: query
           schema:
             $ref: "#/components/schemas/Format"
+        - $ref: "#/components/parameters/fields"
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/regex"
         - $ref: "#/components/parameters/exclude"
@@ -621,6 +622,7 @@ paths:
         field that has a JSON object with the fields of a page other than `kind` and `data`. Each record follows with its
         partition (4 bytes), offset (8), timestamp (8), flags (1), key and value (a field each), number of headers (4),
         and two fields for each header. The flags are 1 for LogAppendTime, 2 for `aborted`, and 4 for `too_large`.
+        With the flag 8, one more field follows, with the JSON of `fields`.
         A text above 4.3 MB may be too large only in this form. A token works in both forms.
       requestBody:
         required: true
@@ -1086,6 +1088,8 @@ paths:
         - $ref: "#/components/parameters/regex"
         - $ref: "#/components/parameters/exclude"
         - $ref: "#/components/parameters/search_in"
+        - $ref: "#/components/parameters/fields"
+        - $ref: "#/components/parameters/parse"
         - name: ignore_case
           in: query
           description: With `true`, capital and small letters of `search`, `regex` and `exclude` count as equal.
@@ -3205,6 +3209,15 @@ components:
         Leaves out the records in which `search` would find this string, or one of a JSON array of up to 20 strings.
         A bare `+` is a space.
       schema: {type: string}
+    fields:
+      name: fields
+      in: query
+      description: |
+        Adds `fields` to each record. It lists up to 200 names as in `where`, with commas between them or as a JSON
+        array. `*` stands for the first 200 leaves of the value, the key and the headers, as far as they fit into 100,000
+        characters. An array is such a leaf, and the objects in it have leaves too. A page token is not bound to it.
+      schema: {type: string}
+      example: status,user.id
     parse:
       name: parse
       in: query
@@ -5616,6 +5629,8 @@ components:
                 $ref: "#/components/schemas/Payload"
               decoded_key:
                 $ref: "#/components/schemas/Decoded"
+              fields:
+                $ref: "#/components/schemas/SelectedFields"
               decoded_value:
                 $ref: "#/components/schemas/Decoded"
             additionalProperties: false
@@ -5651,6 +5666,7 @@ components:
         contains: {type: [string, "null"]}
         search: {type: [string, "null"]}
         regex: {type: [string, "null"]}
+        fields: {type: [string, array, "null"], items: {type: string}}
         exclude: {type: [string, array, "null"], items: {type: string}}
         search_in:
           $ref: "#/components/schemas/SearchScope"
@@ -5904,6 +5920,15 @@ components:
           description: absent in the uncut rest of a partition, which the `next_page_token` of the plan has
           type: string
       additionalProperties: false
+    SelectedFields:
+      description: |
+        Only with the parameter `fields`: the JSON of each field as a string, so that no digit is lost. A missing field
+        is left out, and several values become an array. `key`, a whole `value` and a header are JSON strings. It is null
+        if the record is too large, or if no field was found and the value is neither JSON nor in a format of `parse`.
+      type: [object, "null"]
+      additionalProperties: {type: string}
+      examples:
+        - {status: "500", user: '"ann"'}
     Uncompared:
       description: |
         The records that were left out only because `compare` could not read a value as a number or a time, or because a field may lie in data that cannot be decoded or parsed; absent if
@@ -5956,6 +5981,8 @@ components:
           $ref: "#/components/schemas/Payload"
         decoded_key:
           $ref: "#/components/schemas/Decoded"
+        fields:
+          $ref: "#/components/schemas/SelectedFields"
         decoded_value:
           $ref: "#/components/schemas/Decoded"
         aborted:

@@ -913,6 +913,7 @@ class LogLines(Case):
         (split,) = self.do("splits", query=query)["texts"]
 
         self.assertEqual(self.texts(query={"split": split}), [self.LINES[2]])
+        self.assertRegex(self.warnings("stats", query={"group_by": ["level"]}), "no format of parse fits.*FATAL")
         self.assertIn('"backup"', json.dumps(self.do("stats", query=query | {"group_by": ["name"]})["groups"]))
 
     @only_on("server", "functions")

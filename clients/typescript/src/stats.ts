@@ -96,7 +96,7 @@ export class StatsRead {
   readonly #results: (readonly [Kind, string])[];
   readonly #merge: RowMerge;
   #uncompared = 0;
-  #example: { field: string; value: string } | undefined;
+  #example: { field: string; value: string; expected: string } | undefined;
 
   constructor(
     pages: (settings: PageSettings) => Pages,
@@ -136,7 +136,12 @@ export class StatsRead {
     await (width > 1
       ? this.#readSplits(await planTokens(pages, { ...this.#query, page_token: first.next_page_token }), width)
       : this.#readChain(pages, first.next_page_token));
-    if (this.#example) {
+    if (this.#example?.expected === "fields") {
+      warn(
+        `In ${this.#topic}, ${this.#uncompared} of the records have a text that might count,` +
+          ` but that no format of parse fits, such as ${toJson(this.#example.value)}.`,
+      );
+    } else if (this.#example) {
       warn(
         `In ${this.#topic}, ${this.#uncompared} of the records have a value that could not be added or compared, such as` +
           ` ${toJson(this.#example.value)} in ${this.#example.field}. A sum takes only numbers, and a record counts only if it` +
@@ -180,7 +185,7 @@ export class StatsRead {
   #add(answer: Page): Page {
     const page = answer as StatsPage;
     this.#uncompared += page.uncompared?.count ?? 0;
-    this.#example ??= page.uncompared?.example;
+    if (!this.#example || page.uncompared?.example.expected === "fields") this.#example = page.uncompared?.example;
     for (const [name, reason] of LOSSES) {
       for (const each of page[name] ?? []) {
         const lost = new RecordsLost(this.#topic, each.partition_id, each.from_offset, each.to_offset, reason);

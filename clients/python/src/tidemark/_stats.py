@@ -99,6 +99,10 @@ def fields_of(given: str | Sequence[str]) -> list[str]:
     return [given] if isinstance(given, str) else list(dict.fromkeys(given))
 
 
+def _is_unparsed(example: dict[str, str]) -> bool:
+    return example.get("expected") == "fields"
+
+
 def percents_of(given: Mapping[str, float | Sequence[float]] | None) -> dict[str, list[float]]:
     example = 'such as percentiles={"ms": [50, 99.9]}'
     if not isinstance(given or {}, Mapping):
@@ -143,7 +147,12 @@ class StatsRead:
             self._read_splits(plan_tokens(self._pages, self._query | {"page_token": token}), width)
         else:
             self._read_chain(self._pages, token)
-        if self._uncompared:
+        if _is_unparsed(self._example):
+            warn(
+                f"In {self._topic}, {self._uncompared} of the records have a text that might count,"
+                f" but that no format of parse fits, such as {self._example['value']!r}."
+            )
+        elif self._uncompared:
             warn(
                 f"In {self._topic}, {self._uncompared} of the records have a value that could not be added or compared,"
                 f" such as {self._example['value']!r} in {self._example['field']}."
@@ -176,7 +185,9 @@ class StatsRead:
         uncompared = page.get("uncompared", {})
         with self._lock:
             self._uncompared += uncompared.get("count", 0)
-            self._example = self._example or uncompared.get("example", {})
+            example = uncompared.get("example", {})
+            if not self._example or _is_unparsed(example):
+                self._example = example
             for name, reason in _LOSSES.items():
                 for each in page.get(name, ()):
                     lost = RecordsLost(

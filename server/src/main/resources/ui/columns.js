@@ -1,6 +1,6 @@
 import { nameOf, namesIn, pathOf, quoted } from './conditions.js';
 import { button, checkbox, h, redraw } from './dom.js';
-import { fieldsOf, objectText, shownText } from './fields.js';
+import { fieldsOf, hasColumns, shownText } from './fields.js';
 import { matches, TEXT } from './text.js';
 
 const MAX_AUTOMATIC = 12;
@@ -49,7 +49,7 @@ export class Columns {
 
   /** Notes the fields of further records, and which of them have the searched text. */
   learn(records) {
-    const objects = records.filter((each) => objectText(each, 'value'));
+    const objects = records.filter((each) => hasColumns(each));
     this.hasPlainValues ||= objects.length < records.length;
     for (const record of objects) {
       const row = new Map();

@@ -1,65 +1,62 @@
-/** Finds the fields of a record, by the paths of the conditions. `tidemark read --fields` does the same, in RecordFields.java. */
+// @ts-check
 
-import { decodedText } from './decoded.js';
+/** Looks up the fields that the API has added to a record, by the paths of the conditions. */
 
-/** Each field repeats the names of the objects around it, so deep JSON would need quadratic memory. */
-export const MAX_PATH_LENGTH = 200;
+import { nameOf, pathOf } from "./conditions.js";
+import { decodedText } from "./decoded.js";
 
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]]|[^\s{}[\],:"]+/g;
+/** @typedef {{fields?: Record<string, string> | null, value: {data: string | null}, decoded_value?: object}} ReadRecord */
 
-/** Returns the JSON of the part `key` or `value` if it is an object. As in a search, it can have Python's NaN. */
-export function objectText(record, part) {
-  const text = decodedText(record[`decoded_${part}`]) ?? record[part].data;
-  try {
-    return /^\s*\{/.test(text) && JSON.parse(text.replace(/NaN|Infinity/g, '0')) && text;
-  } catch {
-    return false;
-  }
+const MAX_NAMES = 200;
+const MAX_NAME_LENGTH = 200;
+
+/**
+ * Returns the parameter `fields` for all leaves of a record, and for these paths, which may be objects.
+ *
+ * @type {(paths: string[]) => string}
+ */
+export function fieldsParameter(paths) {
+  const names = paths
+    .filter((path) => path.includes("."))
+    .map(nameOf)
+    .filter((name) => name && name.length <= MAX_NAME_LENGTH);
+  return JSON.stringify(["*", ...new Set(names.slice(0, MAX_NAMES))]);
 }
 
-/** Yields the `path` and the `json` of each field. `isColumn` is false for an object with fields, and for all inside an array. */
-export function* fieldsOf(record) {
-  for (const part of ['value', 'key']) {
-    yield* fieldsIn(part, objectText(record, part) || '');
-  }
-  for (const { name, text, value } of record.headers) {
-    yield { path: `headers.${name}`, json: JSON.stringify(text ?? (value ? `base64:${value}` : null)), isColumn: true };
-  }
+/**
+ * Returns whether the value is a JSON object, or a log line with fields.
+ *
+ * @type {(record: ReadRecord) => boolean}
+ */
+export function hasColumns(record) {
+  const text = decodedText(record.decoded_value) ?? record.value.data ?? "";
+  return /^\s*\{\s*\}\s*$/.test(text) || (!/^\s*\[\s*[{[]/.test(text) && fieldsOf(record).some(({ path }) => path.startsWith("value.")));
 }
 
-/** Reads the text itself, because JSON.parse would change numbers, and sort fields such as "20". */
-function* fieldsIn(part, text) {
-  const open = [];
-  let name;
-  for (const { 0: token, index } of text.matchAll(TOKEN)) {
-    const outer = open.at(-1);
-    let value;
-    if (token === '}' || token === ']') {
-      value = open.pop();
-    } else if (outer?.token === '{' && name === undefined) {
-      name = JSON.parse(token);
-      outer.hasFields = true;
-    } else {
-      const isField = name !== undefined;
-      const path = isField ? `${outer.path}.${name}`.slice(0, MAX_PATH_LENGTH + 1) : outer?.path ?? part;
-      open.push({ path, index, token, isField, isInArray: outer?.token === '[' || outer?.isInArray });
-      name = undefined;
-      value = token === '{' || token === '[' ? undefined : open.pop();
-    }
-    if (value?.isField && value.path.length <= MAX_PATH_LENGTH) {
-      const isColumn = part === 'value' && !value.hasFields && !value.isInArray;
-      yield { path: value.path, json: text.slice(value.index, index + token.length), isColumn };
-    }
-  }
+/**
+ * Returns each field. `isColumn` is false in the key, for an object with fields, and inside an array.
+ *
+ * @type {(record: ReadRecord) => Array<{path: string, json: string, isColumn: boolean}>}
+ */
+export function fieldsOf(record) {
+  const all = Object.entries(record.fields ?? {}).map(([name, json]) => ({ path: pathOf(name), json }));
+  const arrays = all.filter(({ json }) => json.startsWith("[")).map(({ path }) => `${path}.`);
+  return all.map(({ path, json }) => ({
+    path,
+    json,
+    isColumn: !path.startsWith("key.") && !/^\{\s*"/.test(json) && !arrays.some((array) => path.startsWith(array)),
+  }));
 }
 
+/** @type {(json: string) => string} */
 export const shownText = (json) => (json.startsWith('"') ? JSON.parse(json) : json);
 
-/** Returns the JSON of a record at each path; undefined if it has none. Several values become an array. */
+/**
+ * Returns the JSON of a record at each path; undefined if it has none.
+ *
+ * @type {(record: ReadRecord, paths: string[]) => Array<string | undefined>}
+ */
 export function valuesAt(record, paths) {
-  const found = new Map(paths.map((path) => [path, []]));
-  for (const { path, json } of fieldsOf(record)) {
-    found.get(path)?.push(json);
-  }
-  return [...found.values()].map((all) => (all.length > 1 ? `[${all.join(',')}]` : all[0]));
+  const found = new Map(fieldsOf(record).map(({ path, json }) => [path, json]));
+  return paths.map((path) => found.get(path));
 }

@@ -69,7 +69,7 @@ const fieldsAsText = (typed, conditions, fields) => namesBeforeOperators(typed, 
   .map((name) => `The search has no condition for the field ${name}. ${/^[\p{L}_@$][\p{L}\p{N}_@$.-]*$/u.test(name)
     ? `Write ${name}="" for the empty value, and compare only with a number or a time.` : `Put its name in double quotes: ${quoted(name)}`}`);
 
-const hiddenField = ({ path, operator, value }, { fields }) => !path.includes('.') && fields.has(`value.${path}`)
+const hiddenField = ({ path, operator, value }, { fields }) => path === 'key' && fields.has('value.key')
   && `${path} means the whole ${path} of a record. For the field with that name, write value.${path}${operator}${value}`;
 
 const isBareWord = ({ path, operator, value }) => /^[\p{L}_@$]/u.test(value) && operand(value).startsWith('"') && !isKey({ path, operator, value });
@@ -126,12 +126,13 @@ async function missingField({ path }, { records, fields, finds }) {
 
 /** Returns a question with a space before it, or an empty text. */
 export function didYouMean(path, fields) {
-  const nearest = fields.has(`value.${path}`) ? `value.${path}` : !fields.has(path) && nearestName(nameOf(path), [...fields.keys()].map(nameOf));
+  const nearest = [path, `lambda.${nameOf(path)}`].filter((name) => fields.has(`value.${name}`)).map((name) => nameOf(`value.${name}`))[0]
+    ?? (!fields.has(path) && nearestName(nameOf(path), [...fields.keys()].map(nameOf)));
   return nearest ? ` Did you mean ${nearest}?` : '';
 }
 
 async function textField({ path, operator, value }, { fields, finds }) {
-  const values = fields.get(path)?.filter((each) => each !== null && each !== '') ?? [];
+  const values = ((path === 'value' && fields.get('value.value')) || fields.get(path))?.filter((each) => each !== null && each !== '') ?? [];
   if (!isOrdering(operator) || !values.length || values.some((each) => typeof each !== 'string')
     || await finds(path, `[{"compare":["<",${operand(value)}]},{"compare":[">=",${operand(value)}]}]`, true)) {
     return undefined;

@@ -18,11 +18,11 @@ const WAIT_MS = token ? 0 : 15_000;
 export function follow(topic, scene, limit, signal, on) {
   const path = `${topicPath(topic)}/records`;
   const query = { ...scene.filter, page_token: 'latest', ...AS_SHOWN };
-  poll(topic, scene, { ...query, follow: true, limit }, signal, on);
+  poll(topic, scene, { ...query, ...scene.columns, follow: true, limit }, signal, on);
   return () => (token ? curlGet([withQuery(path, { ...query, follow: true })]) : curlEvents(withQuery(path, query)));
 }
 
-async function poll(topic, { filter, partitions, error: firstError }, query, signal, on) {
+async function poll(topic, { filter, columns, partitions, error: firstError }, query, signal, on) {
   const known = new Map(partitions.map((partition) => [partition.partition_id, partition.high_watermark]));
   let hasFailed = Boolean(firstError);
   while (!signal.aborted) {
@@ -31,7 +31,7 @@ async function poll(topic, { filter, partitions, error: firstError }, query, sig
       const isFirst = query.page_token === 'latest';
       const page = await post(`${topicPath(topic)}/records:read`, { ...query, max_wait_ms: isFirst || hasFailed ? 0 : WAIT_MS }, signal);
       if (isFirst && hasFailed) {
-        await catchUp(topic, filter, known, page.end_offsets, signal, on);
+        await catchUp(topic, { ...filter, ...columns }, known, page.end_offsets, signal, on);
       }
       signal.throwIfAborted();
       query.page_token = page.next_page_token;

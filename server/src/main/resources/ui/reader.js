@@ -38,10 +38,11 @@ export async function* rangePages(topic, query, signal, waiting) {
  * for the same page again.
  *
  * @param waiting as for `patiently`
+ * @param columns the parameters that add fields to the records
  * @param estimated for a search: called when `remainder` knows its size. It asks after a page that ends before it is full.
  */
-export function range(topic, query, pageSize, signal, { waiting, estimated }) {
-  const send = (more) => readRange(topic, { ...query, limit: pageSize, ...more }, signal);
+export function range(topic, query, pageSize, signal, { waiting, estimated, columns }) {
+  const send = (more) => readRange(topic, { ...query, ...columns, limit: pageSize, ...more }, signal);
   const remainder = new Remainder(estimated);
   let token;
   return {
@@ -62,9 +63,9 @@ export function range(topic, query, pageSize, signal, { waiting, estimated }) {
 }
 
 /** The records of one partition from an offset on. */
-export function fromOffset(topic, partition, offset, pageSize, signal) {
+export function fromOffset(topic, partition, offset, pageSize, columns, signal) {
   const start = Math.max(offset, partition.log_start_offset);
-  const entries = forward(topic, pagesFrom(topic, partition, offset, partition.high_watermark, { limit: pageSize }, signal), signal);
+  const entries = forward(topic, pagesFrom(topic, partition, offset, partition.high_watermark, { limit: pageSize, ...columns }, signal), signal);
   let taken = 0;
   let ahead;
   return {

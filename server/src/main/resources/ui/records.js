@@ -194,9 +194,10 @@ export class RecordTable {
       if (error) {
         throw error;
       }
-      return fromOffset(this.topic, partitions[view.partition], view.offset, PAGE, signal);
+      return fromOffset(this.topic, partitions[view.partition], view.offset, PAGE, this.scene.columns, signal);
     }
     return range(this.topic, { ...this.scene.range, order: orderOf(view) }, PAGE, signal, {
+      columns: this.scene.columns,
       waiting: (text) => (this.status.textContent = text),
       estimated: isSearch(this.scene.filter) && (() => signal.aborted || this.#showRemainder()),
     });

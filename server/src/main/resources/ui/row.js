@@ -4,7 +4,7 @@ import { columnName } from './columns.js';
 import { keyCondition } from './conditions.js';
 import { decodedText } from './decoded.js';
 import { h } from './dom.js';
-import { objectText, shownText, valuesAt } from './fields.js';
+import { hasColumns, shownText, valuesAt } from './fields.js';
 import { iso, moment, offsetNearChange } from './format.js';
 import { BYTES, bytesOf, looksBinary, marked, matches, TEXT } from './text.js';
 import { addressOf, recordId } from './view.js';
@@ -24,7 +24,7 @@ const UNBROKEN_LENGTH = 13;
  */
 export function recordRow(topic, record, showsPartition, search, { paths, hasValue }) {
   const time = iso(record.timestamp);
-  const isInColumns = paths.length > 0 && objectText(record, 'value');
+  const isInColumns = paths.length > 0 && hasColumns(record);
   const mark = record.aborted ? badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.')
     : record.isHeldBack && badge('held back', 'It is in or behind an open transaction. Readers with read_committed do not see it yet.');
   return h('tr', { class: record.aborted && 'aborted' },

@@ -1,7 +1,6 @@
 /** Looks at the newest records of a range, to learn which fields and values a topic has. */
 
-import { decodedText } from './decoded.js';
-import { MAX_PATH_LENGTH } from './fields.js';
+import { fieldsOf, fieldsParameter } from './fields.js';
 import { rangePages } from './reader.js';
 
 const RECORDS = 100;
@@ -12,21 +11,24 @@ export const newest = async (topic, query, limit, signal) =>
 
 /** Returns the records, and `fields`: their values by paths such as `key`, `value.user.id` and `headers.source`. */
 export async function sample(topic, range, signal) {
-  const { data: records, next_page_token: more } = await newest(topic, range, RECORDS, signal);
+  const { data: records, next_page_token: more } = await newest(topic, { ...range, fields: fieldsParameter([]) }, RECORDS, signal);
   const fields = new Map();
   function add(path, value) {
     if (Array.isArray(value) && value.length) {
       value.forEach((element) => add(path, element));
-    } else if (path.length <= MAX_PATH_LENGTH) {
+    } else {
       (fields.get(path) ?? fields.set(path, []).get(path)).push(value);
-      Object.entries(isObject(value) ? value : {}).forEach(([name, inner]) => add(`${path}.${name}`, inner));
     }
   }
   for (const record of records) {
-    for (const part of ['key', 'value'].filter((name) => record[name].data !== null)) {
-      add(part, parse(decodedText(record[`decoded_${part}`]) ?? record[part].data));
+    const objects = new Set();
+    for (const { path, json } of fieldsOf(record)) {
+      add(path, parse(json));
+      [...path.matchAll(/\./g)].forEach(({ index }) => objects.add(path.slice(0, index)));
     }
-    record.headers.forEach(({ name, text = '' }) => add(`headers.${name}`, parse(text)));
+    objects.delete('headers');
+    objects.forEach((path) => add(path, {}));
+    ['key', 'value'].filter((part) => record[part].data !== null && !objects.has(part)).forEach((part) => add(part, record[part].data));
   }
   return { records, fields, isWhole: !more, isEmpty: !records.length && !more };
 }

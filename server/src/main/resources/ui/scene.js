@@ -3,7 +3,8 @@
 /** A scene is a view together with what the API says about it now. All parts of a topic's page draw the same scene. */
 
 import { get, topicPath } from './api.js';
-import { needsCase, parameters, readSearch } from './conditions.js';
+import { namesIn, needsCase, parameters, pathOf, readSearch } from './conditions.js';
+import { fieldsParameter } from './fields.js';
 import { iso } from './format.js';
 
 /**
@@ -21,6 +22,7 @@ import { iso } from './format.js';
  * @property {Reading} typed what the words in the search box mean without "Search for this as text"
  * @property {Reading} reading what is searched. With a `refusal`, no part may claim a result.
  * @property {Query} filter selects the records by partition and content
+ * @property {Query} columns asks for the fields that the table can show
  * @property {Query} range the filter with the selected times. It does not know `view.offset` and `view.live`.
  *
  * @typedef {object} Part
@@ -57,7 +59,9 @@ export async function readScene(topic, view, { partitions, signal }) {
     where_ignore_case: where && view.ignore_case, ignore_case: (reading.search ?? view.exclude) && view.ignore_case, decimal_mark: where && view.decimal_mark,
   };
   const [from, to] = [view.from, view.to].map((time) => (time === undefined ? undefined : iso(time)));
-  return { ...state, view, typed, reading, filter, range: { from, to, ...filter } };
+  const paths = [...reading.conditions.map(({ path }) => path), ...namesIn(view.fields ?? '').map(pathOf)];
+  const columns = { fields: fieldsParameter(paths), parse: view.parse };
+  return { ...state, view, typed, reading, filter, columns, range: { from, to, ...filter } };
 }
 
 /** @type {(partitions: Partition[]) => string} */

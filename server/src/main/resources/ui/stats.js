@@ -114,11 +114,13 @@ export function statsPanel(topic, go) {
         page.next_page_token && `Incomplete: ${counted} so far. `,
         missing > 0 && `Incomplete: ${count(missing, 'offset')} left out, as deleted meanwhile, too large or not decodable. `,
         isHeldBack && 'An open transaction holds back later records. ',
-        uncompared && `${count(uncompared.count, 'record')} with a value that could not be added or compared, such as ${quoted(uncompared.example.value)} in ${nameOf(uncompared.example.field)}. `
+        uncompared?.example.expected === 'fields'
+          && `${count(uncompared.count, 'record')} with a text that could not be parsed, such as ${quoted(uncompared.example.value)}. Give its format under "More". `,
+        uncompared && uncompared.example.expected !== 'fields' && `${count(uncompared.count, 'record')} with a value that could not be added or compared, such as ${quoted(uncompared.example.value)} in ${nameOf(uncompared.example.field)}. `
           + 'To see such values, group by that field, or choose its last value. ',
         withoutNumber > 0 && withoutNumber < records && `${number(withoutNumber)} of ${number(records)} records ${withoutNumber === 1 ? 'has' : 'have'} no number in ${of}. `,
       ].filter(Boolean).join('');
-      const hints = page.next_page_token || !records ? '' : await emptyFields(all, view, () => sample(topic, { from: range.from, to: range.to, partition: range.partition }, signal));
+      const hints = page.next_page_token || !records ? '' : await emptyFields(all, view, () => sample(topic, { from: range.from, to: range.to, partition: range.partition, parse: view.parse }, signal));
       signal.throwIfAborted();
       say(problems + hints, !page.next_page_token && h('span', { class: 'quiet' }, `${counted}.`));
       const isWhole = !page.next_page_token && !missing && !isHeldBack;
@@ -161,7 +163,7 @@ export function statsPanel(topic, go) {
       redraw(answer);
       say(undefined, obstacle || 'Adding up…');
       if (view.stats && !fields.childElementCount) {
-        sample(topic, {}, signal).then((found) => redraw(fields, [...found.fields.keys()].map((path) => h('option', { value: nameOf(path) }))), () => {});
+        sample(topic, { parse: view.parse }, signal).then((found) => redraw(fields, [...found.fields.keys()].map((path) => h('option', { value: nameOf(path) }))), () => {});
       }
       if (view.stats && !obstacle) {
         ask(scene, signal).catch((error) => {

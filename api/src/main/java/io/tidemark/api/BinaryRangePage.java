@@ -2,6 +2,7 @@ package io.tidemark.api;
 
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.json.RangePageJson;
+import io.tidemark.api.search.FieldSelection;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.range.PageLimits;
@@ -11,8 +12,10 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A page of a time range, with keys and values as they are stored. The operation {@code readRecords} in
@@ -24,6 +27,7 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
     private static final int LOG_APPEND_TIME = 1;
     private static final int ABORTED = 2;
     private static final int TOO_LARGE = 4;
+    private static final int HAS_FIELDS = 8;
 
     /** Partition, offset, timestamp, flags, and the number of headers. */
     private static final int RECORD_FRAME_BYTES = 4 + 8 + 8 + 1 + 4;
@@ -31,11 +35,13 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
     /** What a record or a header counts beside its bytes, so that a page of empty ones stays small in the heap. */
     private static final int OBJECT_BYTES = 160;
 
-    static PageLimits limits(int maxRecords, RequestDeadline deadline) {
+    /** @param fields gives the JSON of the {@code fields} of a record, if the read asks for any */
+    static PageLimits limits(int maxRecords, Function<StoredRecord, Optional<Bytes>> fields, RequestDeadline deadline) {
         return new PageLimits(
                 maxRecords,
                 HttpLimits.MAX_BINARY_BYTES - RangePageJson.MAX_PROGRESS_BYTES,
-                record -> sizeOf(record) + OBJECT_BYTES * (1L + record.headers().size()),
+                record -> sizeOf(record, fields.apply(record))
+                        + OBJECT_BYTES * (1L + record.headers().size()),
                 deadline);
     }
 
@@ -43,20 +49,28 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
         return new BinaryRangePage(RangePageJson.progress(page, follows, maxParallel, isCompacted), page.records());
     }
 
-    Bytes encode() {
-        long size = sizeOf(Optional.of(progress))
-                + records.stream().mapToLong(found -> sizeOf(found.record())).sum();
+    Bytes encode(Function<StoredRecord, Optional<Bytes>> fields) {
+        List<Optional<Bytes>> ofRecords = new ArrayList<>(records.size());
+        long size = sizeOf(Optional.of(progress));
+        for (RangeRecord found : records) {
+            Optional<Bytes> json = fields.apply(found.record());
+            ofRecords.add(found.isTooLarge() ? json.map(_ -> FieldSelection.UNREADABLE) : json);
+            size += sizeOf(found.record(), ofRecords.getLast());
+        }
         ByteBuffer page = ByteBuffer.allocate(Math.toIntExact(size));
         putField(page, Optional.of(progress));
-        records.forEach(found -> putRecord(page, found));
+        for (int i = 0; i < records.size(); i++) {
+            putRecord(page, records.get(i), ofRecords.get(i));
+        }
         return Bytes.wrap(page.array());
     }
 
-    private static void putRecord(ByteBuffer page, RangeRecord found) {
+    private static void putRecord(ByteBuffer page, RangeRecord found, Optional<Bytes> fields) {
         StoredRecord record = found.record();
         int flags = (found.timestampType() == TimestampType.LOG_APPEND_TIME ? LOG_APPEND_TIME : 0)
                 | (found.isAborted() ? ABORTED : 0)
-                | (found.isTooLarge() ? TOO_LARGE : 0);
+                | (found.isTooLarge() ? TOO_LARGE : 0)
+                | (fields.isPresent() ? HAS_FIELDS : 0);
         page.putInt(found.partition())
                 .putLong(record.offset())
                 .putLong(record.timestampMs())
@@ -68,6 +82,9 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
             putField(page, Optional.of(Bytes.utf8(header.name())));
             putField(page, header.value());
         }
+        if (fields.isPresent()) {
+            putField(page, fields);
+        }
     }
 
     private static void putField(ByteBuffer page, Optional<Bytes> field) {
@@ -78,12 +95,12 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
         }
     }
 
-    private static long sizeOf(StoredRecord record) {
+    private static long sizeOf(StoredRecord record, Optional<Bytes> fields) {
         long size = RECORD_FRAME_BYTES + sizeOf(record.key()) + sizeOf(record.value());
         for (RecordHeader header : record.headers()) {
             size += sizeOf(Optional.of(Bytes.utf8(header.name()))) + sizeOf(header.value());
         }
-        return size;
+        return fields.isPresent() ? size + sizeOf(fields) : size;
     }
 
     private static long sizeOf(Optional<Bytes> field) {

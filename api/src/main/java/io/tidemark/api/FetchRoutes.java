@@ -219,10 +219,11 @@ final class FetchRoutes {
 
     private static RecordJson form(ApiRequest request) {
         RecordJson form = RecordJson.of(request.query());
-        boolean isForJson = Stream.of("key_format", "value_format", "limit")
+        boolean isForJson = Stream.of("key_format", "value_format", "fields", "limit")
                 .anyMatch(name -> request.query().text(name).isPresent());
         if (request.answerType() == MediaType.OCTETS && isForJson) {
-            throw HttpErrorException.badRequest("key_format, value_format and limit are only for JSON answers.");
+            throw HttpErrorException.badRequest(
+                    "key_format, value_format, fields and limit are only for JSON answers.");
         }
         for (String name : RecordSearch.PARAMETERS) {
             if (request.answerType() != MediaType.JSON

@@ -33,7 +33,7 @@ final class FetchTooLargeError {
     /** Returns the error for a first batch that is too large for a binary reply. */
     static HttpError asBatch(FetchRequest request, FetchedBatches fetched, SchemaLookup schemas) {
         StoredBatch batch = fetched.batches().get(0);
-        RecordJson automatic = new RecordJson(Optional.empty(), Optional.empty(), true);
+        RecordJson automatic = new RecordJson(Optional.empty(), Optional.empty(), Optional.empty(), true);
         FetchedRecordsJson first = FetchedRecordsJson.of(request, fetched, automatic, schemas, 1);
         String reason = batch.sizeBytes() > HttpLimits.MAX_BINARY_BYTES
                 ? " is too large for one answer: it has " + batch.sizeBytes() + " bytes, and the limit is "

@@ -4,10 +4,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.RecordJson;
 import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.search.Condition;
 import io.tidemark.api.search.DecimalMark;
-import io.tidemark.api.search.EventFilter;
+import io.tidemark.api.search.ReadConditions;
 import io.tidemark.api.search.Where;
 import io.tidemark.common.ErrorName;
 import io.tidemark.range.RecordFilter;
@@ -21,22 +22,40 @@ import java.util.Optional;
 /** Selects the records of one page by the parameter {@code filters}, which has the patterns of subscriptions. Thread-safe. */
 final class PatternFilter implements RecordFilter {
     private final String id;
-    private final EventFilter.RecordTest patterns;
+    private final ReadConditions conditions;
+    private final boolean parses;
 
-    private PatternFilter(List<String> patterns, DecimalMark mark, LogFormats formats, SchemaLookup schemas) {
-        this.id = "FILTERS " + patterns + (mark == DecimalMark.UNNAMED ? "" : " " + mark) + formats.id();
-        this.patterns = HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns, mark, formats, schemas));
+    private PatternFilter(String id, ReadConditions conditions, boolean parses) {
+        this.id = id;
+        this.conditions = conditions;
+        this.parses = parses;
     }
 
     /** Returns empty without a pattern. */
-    static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
+    static Optional<PatternFilter> of(QueryParameters parameters, SchemaLookup schemas) {
         DecimalMark mark = mark(parameters);
-        LogFormats formats = formats(parameters);
-        ArrayNode list = patterns(parameters);
-        return list.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new PatternFilter(
-                        list.valueStream().map(StrictJsonMapper::text).toList(), mark, formats, schemas));
+        LogFormats formats = RecordJson.formats(parameters);
+        List<String> patterns =
+                patterns(parameters).valueStream().map(StrictJsonMapper::text).toList();
+        if (patterns.isEmpty()) {
+            return Optional.empty();
+        }
+        String id = "FILTERS " + patterns + (mark == DecimalMark.UNNAMED ? "" : " " + mark) + formats.id();
+        ReadConditions conditions =
+                HttpErrorConverter.valueOf(ReadConditions.compile(patterns, mark, formats, schemas));
+        return Optional.of(new PatternFilter(id, conditions, /* parses= */ true));
+    }
+
+    ReadConditions conditions() {
+        return conditions;
+    }
+
+    /**
+     * Returns the filter for an aggregation, which tests the {@link #conditions} itself in the scan for its own fields.
+     * That filter selects each record that it cannot rule out without a scan.
+     */
+    PatternFilter withoutParsing() {
+        return new PatternFilter(id, conditions, /* parses= */ false);
     }
 
     /** Returns the parameters with {@code key} and {@code filters} in the place of {@code where}. */
@@ -63,21 +82,13 @@ final class PatternFilter implements RecordFilter {
         }
     }
 
-    static LogFormats formats(QueryParameters parameters) {
-        try {
-            return LogFormats.of(parameters.texts("parse"));
-        } catch (IllegalArgumentException e) {
-            throw parameters.invalid("parse", "is wrong: " + e.getMessage());
-        }
-    }
-
     static DecimalMark mark(QueryParameters parameters) {
         return parameters
                 .choice("decimal_mark", Map.of("point", DecimalMark.POINT, "comma", DecimalMark.COMMA))
                 .orElse(DecimalMark.UNNAMED);
     }
 
-    static ArrayNode patterns(QueryParameters parameters) {
+    private static ArrayNode patterns(QueryParameters parameters) {
         String text = parameters.formText("filters").orElse("[]");
         if (StrictJsonMapper.isJson(text, 0) && StrictJsonMapper.read(text) instanceof ArrayNode list) {
             return list;
@@ -99,12 +110,18 @@ final class PatternFilter implements RecordFilter {
 
     @Override
     public Verdict test(StoredRecord record, boolean isTooLarge) {
-        return isTooLarge ? Verdict.UNKNOWN : patterns.test(record).verdict();
+        if (isTooLarge) {
+            return Verdict.UNKNOWN;
+        }
+        if (conditions.rulesOut(record)) {
+            return Verdict.NO;
+        }
+        return parses ? conditions.test(record).verdict() : Verdict.YES;
     }
 
     @Override
     public Optional<Uncompared.Example> uncomparedIn(StoredRecord record) {
-        return patterns.test(record).uncompared();
+        return conditions.test(record).uncompared();
     }
 
     /** The request's CPU time ends a page. */

@@ -23,13 +23,19 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
 
     /** Returns the filter for one page; empty if none of the parameters is given. */
     static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
+        return of(parameters, PatternFilter.of(parameters, schemas), schemas);
+    }
+
+    /** @param patterns the filter for the parameter {@code filters} */
+    static Optional<RecordFilter> of(
+            QueryParameters parameters, Optional<PatternFilter> patterns, SchemaLookup schemas) {
         List<RecordFilter> all = Stream.of(
                         contains(parameters),
                         ExactKeyFilter.of(parameters),
                         KeyFilter.of(parameters, schemas),
-                        PatternFilter.of(parameters, schemas),
+                        patterns,
                         RecordSearch.of(parameters, schemas))
-                .flatMap(Optional::stream)
+                .<RecordFilter>flatMap(Optional::stream)
                 .toList();
         return all.size() < 2 ? all.stream().findFirst() : Optional.of(new RangeFilters(all));
     }

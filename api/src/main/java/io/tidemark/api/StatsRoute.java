@@ -10,12 +10,14 @@ import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.api.json.RecordJson;
 import io.tidemark.api.route.MediaType;
+import io.tidemark.api.search.ReadConditions;
 import io.tidemark.api.stats.GroupAggregation;
 import io.tidemark.api.stats.StatsQuery;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
+import io.tidemark.range.RecordFilter;
 import io.tidemark.range.SplitPlan;
 import io.tidemark.range.TimeRangeService;
 import io.tidemark.schemas.record.RecordDecoder;
@@ -56,9 +58,11 @@ final class StatsRoute {
             throw parameters.invalid(
                     "stats", "aggregates all stored records: accept JSON, and leave out follow, max_wait_ms and limit");
         }
-        try (GroupAggregation groups = aggregation(parameters, stats)) {
-            RangeQuery query = RangeParameters.query(parameters, selection, RangeQuery.Order.PARTITION, false, schemas)
-                    .into(groups);
+        Optional<PatternFilter> patterns = PatternFilter.of(parameters, schemas);
+        try (GroupAggregation groups = aggregation(parameters, stats, patterns.map(PatternFilter::conditions))) {
+            Optional<RecordFilter> filter =
+                    RangeFilters.of(parameters, patterns.map(PatternFilter::withoutParsing), schemas);
+            RangeQuery query = new RangeQuery(selection, filter, RangeQuery.Order.PARTITION, false).into(groups);
             if (splits.isPresent()) {
                 return splitReplies.plan(request, parameters, query, splits.get());
             }
@@ -84,15 +88,16 @@ final class StatsRoute {
         return JsonFieldReader.of("stats", StrictJsonMapper.read(json), StatsQuery.FIELDS);
     }
 
-    private GroupAggregation aggregation(QueryParameters parameters, StatsQuery stats) {
+    private GroupAggregation aggregation(
+            QueryParameters parameters, StatsQuery stats, Optional<ReadConditions> conditions) {
         long maxBytes = Math.min(
                 MAX_ROWS_BYTES,
                 parameters.number("max_bytes", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE));
         return new GroupAggregation(
                 stats,
-                PatternFilter.patterns(parameters),
+                conditions,
                 PatternFilter.mark(parameters),
-                PatternFilter.formats(parameters),
+                RecordJson.formats(parameters),
                 maxBytes,
                 new RecordDecoder(schemas));
     }

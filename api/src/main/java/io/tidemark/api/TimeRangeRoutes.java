@@ -21,6 +21,7 @@ import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.SplitPlan;
 import io.tidemark.range.TimeRangeService;
+import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.topic.Topic;
 import java.time.Duration;
@@ -63,7 +64,8 @@ final class TimeRangeRoutes {
 
     private static QueryParameters parametersInBody(ApiRequest request) {
         JsonFieldReader body = JsonFieldReader.ofBody(request.text(), RouteTable.RANGE_PARAMETERS);
-        return QueryParameters.ofFields(body.texts("partition", "where", "filters", "parse", "exclude", "stats"));
+        return QueryParameters.ofFields(
+                body.texts("partition", "where", "filters", "parse", "exclude", "fields", "stats"));
     }
 
     private ApiReply read(ApiRequest request, QueryParameters parameters) {
@@ -117,8 +119,9 @@ final class TimeRangeRoutes {
         boolean isBinary = request.answerType() == MediaType.OCTETS;
         ApiReply reply = new RangePoll(service, selection, invocation, isServer, maxWait, next -> {
                     RangePageJson json = new RangePageJson(form, schemas);
+                    PageFields fields = new PageFields(form, new RecordDecoder(schemas));
                     PageLimits limits = isBinary
-                            ? BinaryRangePage.limits(limit, invocation.deadline())
+                            ? BinaryRangePage.limits(limit, fields::of, invocation.deadline())
                             : json.limits(limit, invocation.deadline());
                     int roomBytes = limits.maxBytes()
                             - (selection.isolation() == IsolationLevel.READ_COMMITTED
@@ -133,7 +136,7 @@ final class TimeRangeRoutes {
                             found,
                             page -> isBinary
                                     ? ApiReply.binary(BinaryRangePage.of(page, follows, maxParallel, isCompacted)
-                                            .encode())
+                                            .encode(fields::of))
                                     : ApiReply.json(200, json.page(page, follows, maxParallel, isCompacted)));
                 })
                 .next(token);

@@ -35,7 +35,7 @@ class BinaryRangePageTest {
                         new RangeRecord(
                                 0, StoredRecord.withoutContent(8, -1), TimestampType.CREATE_TIME, false, true)));
 
-        assertThat(page.encode()).isEqualTo(ENCODED);
+        assertThat(page.encode(_ -> Optional.empty())).isEqualTo(ENCODED);
         assertThat(BinaryRangePages.decode(ENCODED)).hasValue(page);
     }
 

@@ -92,6 +92,10 @@ public final class Bytes implements Comparable<Bytes> {
         return slice(from, Math.min(length, size() - from));
     }
 
+    public boolean isAscii() {
+        return TwoWaySearch.isAscii(array, from, from + size);
+    }
+
     /** Returns whether {@code part} occurs somewhere in these bytes. */
     public boolean contains(Bytes part) {
         return indexOf(part) >= 0;

@@ -110,6 +110,19 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         return at;
     }
 
+    /** Tests eight bytes at once, which C1 does not do by itself. */
+    static boolean isAscii(byte[] data, int from, int to) {
+        long all = 0;
+        int at = from;
+        for (; at <= to - Long.BYTES; at += Long.BYTES) {
+            all |= wordAt(data, at);
+        }
+        for (; at < to; at++) {
+            all |= data[at];
+        }
+        return (all & HIGH_BITS) == 0;
+    }
+
     private static long wordAt(byte[] data, int at) {
         return (long) WORDS.get(data, at);
     }

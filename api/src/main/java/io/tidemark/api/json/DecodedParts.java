@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The fields {@code decoded_key} and {@code decoded_value} of a record. */
-record DecodedParts(Optional<Decoded> key, Optional<Decoded> value) {
-    static final DecodedParts NONE = new DecodedParts(Optional.empty(), Optional.empty());
+/** What a response adds to a stored record: {@code decoded_key}, {@code decoded_value} and {@code fields}. */
+record DecodedParts(Optional<Decoded> key, Optional<Decoded> value, Optional<Bytes> fields) {
+    static final DecodedParts NONE = new DecodedParts(Optional.empty(), Optional.empty(), Optional.empty());
 
     /** The most that names, numbers and punctuation need, with a short error in place of the data. */
     private static final int FRAME_BYTES = 200;
@@ -24,7 +24,9 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value) {
 
     /** Returns an upper limit for the bytes that these fields need in a Lambda response. */
     long maxCarriedSize() {
-        return maxCarriedSize(key) + maxCarriedSize(value);
+        return maxCarriedSize(key)
+                + maxCarriedSize(value)
+                + fields.map(json -> FRAME_BYTES + GatewayResponse.sizeOf(json)).orElse(0L);
     }
 
     private static long maxCarriedSize(Optional<Decoded> part) {
@@ -35,16 +37,16 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value) {
                 .orElse(0L);
     }
 
-    /** Returns what fits into so many bytes. Data gives way to an error, and an error to the stored record. */
+    /** Returns what fits into so many bytes. Data gives way to an error, and an error to the stored record. The fields always stay. */
     DecodedParts within(long roomBytes) {
         return Stream.of(
                         this,
-                        new DecodedParts(key, withoutData(value)),
-                        new DecodedParts(withoutData(key), value),
-                        new DecodedParts(withoutData(key), withoutData(value)))
+                        new DecodedParts(key, withoutData(value), fields),
+                        new DecodedParts(withoutData(key), value, fields),
+                        new DecodedParts(withoutData(key), withoutData(value), fields))
                 .filter(parts -> parts.maxCarriedSize() <= roomBytes)
                 .findFirst()
-                .orElse(NONE);
+                .orElse(new DecodedParts(Optional.empty(), Optional.empty(), fields));
     }
 
     private static Optional<Decoded> withoutData(Optional<Decoded> part) {

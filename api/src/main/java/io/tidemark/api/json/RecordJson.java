@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.api.search.FieldSelection;
 import io.tidemark.common.Bytes;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.record.RecordHeader;
@@ -14,6 +16,7 @@ import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.record.RecordPart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,13 +24,17 @@ import java.util.Optional;
  * Writes stored records as JSON. Exports pass gigabytes through here, so it builds no tree.
  *
  * @param keyFormat empty to choose the most readable format for each record; the same holds for {@code valueFormat}
+ * @param fields those of the parameter {@code fields}
  * @param hasHeaderText whether a header that is UTF-8 also gets the field {@code text}
  */
 public record RecordJson(
-        Optional<RecordDataFormat> keyFormat, Optional<RecordDataFormat> valueFormat, boolean hasHeaderText) {
+        Optional<RecordDataFormat> keyFormat,
+        Optional<RecordDataFormat> valueFormat,
+        Optional<FieldSelection> fields,
+        boolean hasHeaderText) {
     /** The form whose size does not depend on the content. */
-    static final RecordJson BASE64 =
-            new RecordJson(Optional.of(RecordDataFormat.BINARY), Optional.of(RecordDataFormat.BINARY), false);
+    static final RecordJson BASE64 = new RecordJson(
+            Optional.of(RecordDataFormat.BINARY), Optional.of(RecordDataFormat.BINARY), Optional.empty(), false);
 
     private static final Map<String, Optional<RecordDataFormat>> FORMATS = Map.of(
             "auto", Optional.empty(),
@@ -40,12 +47,33 @@ public record RecordJson(
 
     private static final int HEADER_FRAME_BYTES = 52;
 
-    /** Reads the parameters {@code key_format} and {@code value_format}. */
+    /** Reads the parameters {@code key_format}, {@code value_format} and {@code fields}. */
     public static RecordJson of(QueryParameters query) {
         return new RecordJson(
                 query.choice("key_format", FORMATS).orElse(Optional.empty()),
                 query.choice("value_format", FORMATS).orElse(Optional.empty()),
+                query.formText("fields").map(text -> selection(query, text)),
                 true);
+    }
+
+    /** Only a JSON array can have a name with a comma. */
+    private static FieldSelection selection(QueryParameters query, String text) {
+        List<String> listed = query.texts("fields");
+        List<String> names = listed.equals(List.of(text)) ? List.of(text.strip().split("\\s*,\\s*", -1)) : listed;
+        try {
+            return new FieldSelection(names, formats(query));
+        } catch (IllegalArgumentException e) {
+            throw query.invalid("fields", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Reads the parameter {@code parse}. */
+    public static LogFormats formats(QueryParameters query) {
+        try {
+            return LogFormats.of(query.texts("parse"));
+        } catch (IllegalArgumentException e) {
+            throw query.invalid("parse", "is wrong: " + e.getMessage());
+        }
     }
 
     /** Reads the fields {@code key_format} and {@code value_format}. */
@@ -53,18 +81,20 @@ public record RecordJson(
         return new RecordJson(
                 body.choice("key_format", FORMATS).orElse(Optional.empty()),
                 body.choice("value_format", FORMATS).orElse(Optional.empty()),
+                Optional.empty(),
                 true);
     }
 
     RecordJson withoutHeaderText() {
-        return new RecordJson(keyFormat, valueFormat, false);
+        return new RecordJson(keyFormat, valueFormat, fields, false);
     }
 
-    /** Decodes the key and the value, unless their format is binary. */
+    /** Decodes the key and the value, unless their format is binary, and finds the fields. */
     DecodedParts decode(StoredRecord record, RecordDecoder decoder) {
         return new DecodedParts(
                 isBinary(keyFormat) ? Optional.empty() : decoder.decode(RecordPart.KEY, record),
-                isBinary(valueFormat) ? Optional.empty() : decoder.decode(RecordPart.VALUE, record));
+                isBinary(valueFormat) ? Optional.empty() : decoder.decode(RecordPart.VALUE, record),
+                fields.map(wanted -> wanted.of(record, decoder)));
     }
 
     private static boolean isBinary(Optional<RecordDataFormat> format) {
@@ -98,6 +128,13 @@ public record RecordJson(
         json.writeFieldName("value");
         RecordDataFormat.write(json, valueFormat, record.value());
         decoded.write(json);
+        if (decoded.fields().isPresent()) {
+            json.writeFieldName("fields");
+            json.writeRawValue((found.isTooLarge()
+                            ? FieldSelection.UNREADABLE
+                            : decoded.fields().get())
+                    .utf8());
+        }
         if (found.isAborted()) {
             json.writeBooleanField("aborted", true);
         }

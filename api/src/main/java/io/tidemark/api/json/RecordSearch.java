@@ -174,7 +174,8 @@ public final class RecordSearch implements RecordFilter {
     }
 
     private DecodedParts decode(StoredRecord record) {
-        return new DecodedParts(decoder.decode(RecordPart.KEY, record), decoder.decode(RecordPart.VALUE, record));
+        return new DecodedParts(
+                decoder.decode(RecordPart.KEY, record), decoder.decode(RecordPart.VALUE, record), Optional.empty());
     }
 
     private static long sizeOf(Optional<Bytes> data) {

@@ -75,9 +75,9 @@ public final class LogFormats {
         return !typed.contains(NO_FIELDS);
     }
 
-    /** Returns whether the user has written one of the formats. Such a pattern may fit any text. */
-    public boolean hasPattern() {
-        return formats.stream().anyMatch(LinePattern.class::isInstance);
+    /** Returns whether a format may give fields to a text that only {@linkplain #looksLikeJsonObject looks like JSON}. */
+    public boolean mayFitBrokenJson() {
+        return typed.contains("json") || formats.stream().anyMatch(LinePattern.class::isInstance);
     }
 
     /** Returns the text that binds a page token to these formats. It is empty for the default ones. */

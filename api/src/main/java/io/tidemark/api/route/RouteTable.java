@@ -98,8 +98,8 @@ public final class RouteTable {
             "split_bytes");
 
     /** The parameters for reading a time range, in a query or in a body. */
-    public static final List<String> RANGE_PARAMETERS =
-            selectionAnd("order", "follow", "key_format", "value_format", "max_wait_ms", "max_bytes", "stats");
+    public static final List<String> RANGE_PARAMETERS = selectionAnd(
+            "order", "follow", "key_format", "value_format", "fields", "max_wait_ms", "max_bytes", "stats");
 
     private static final List<Route> OF_THE_LOG = List.of(
             onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords", WRITE_TOPIC)
@@ -130,6 +130,8 @@ public final class RouteTable {
                             "exclude",
                             "search_in",
                             "ignore_case",
+                            "fields",
+                            "parse",
                             "key_format",
                             "value_format")
                     .answers(JSON, OCTETS, EVENTS)

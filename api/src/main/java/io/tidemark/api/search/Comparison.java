@@ -104,6 +104,10 @@ public final class Comparison {
         return all;
     }
 
+    boolean hasGlob() {
+        return glob.isPresent();
+    }
+
     /** A condition adds a pair for the text "null" to that for null. */
     static boolean areAboutNull(List<Comparison> pairs, String operator) {
         return pairs.get(0).operand.isNull()

@@ -11,6 +11,8 @@ public enum DecimalMark {
     POINT('.', ",", ""),
     COMMA(',', ".", "");
 
+    private static final int MAX_DIGITS_OF_LONG = 18;
+
     private final char mark;
     private final String separator;
     private final Pattern number;
@@ -31,8 +33,21 @@ public enum DecimalMark {
     }
 
     Optional<BigDecimal> read(String text) {
+        // Most numbers are short and whole, and the pattern would take longer than the scan of their record.
+        if (isShortAndWhole(text)) {
+            return Optional.of(BigDecimal.valueOf(Long.parseLong(text)));
+        }
         return number.matcher(text).matches()
                 ? Optional.of(new BigDecimal(text.replace(separator, "").replace(mark, '.')))
                 : Optional.empty();
+    }
+
+    private static boolean isShortAndWhole(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= MAX_DIGITS_OF_LONG;
     }
 }

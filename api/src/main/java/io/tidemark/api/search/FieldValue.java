@@ -1,8 +1,15 @@
 package io.tidemark.api.search;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.search.FieldNode.Array;
+import io.tidemark.api.search.FieldNode.Scalar;
+import io.tidemark.api.search.FieldNode.Struct;
+import io.tidemark.api.search.Fields.Found;
+import io.tidemark.api.search.Fields.Part;
+import io.tidemark.api.search.StatsField.Use;
 import io.tidemark.range.Uncompared.Example;
 import io.tidemark.schemas.record.ValueType;
 import java.io.IOException;
@@ -13,113 +20,173 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What one record has in one field of a {@link StatsFields}: either its numbers, or its values as they are. Used by one thread. */
-final class FieldValue implements StatsField {
+/** What one record has in one {@link StatsField}: either its numbers, or its values as they are. Immutable once read. */
+public final class FieldValue {
+    /** It keeps no more of a record. If {@link #chars} is higher, its values or numbers are incomplete. */
+    public static final int MAX_CHARS = 100_000;
+
+    /** A {@link #name} with more characters may be incomplete. */
+    public static final int MAX_NAME_CHARS = 1_000;
+
     /** The most digits of a number, and its largest exponent. */
     private static final int MAX_DIGITS = 400;
 
-    final String path;
-    final boolean isSummed;
-    Optional<String> array = Optional.empty();
+    /** Each addition costs the digits of its sum. This many take a part of a second. */
+    private static final int MAX_ADDED_DIGITS = 10_000_000;
 
-    private final boolean keepsNumbers;
-    private final List<BigDecimal> numbers = new ArrayList<>();
-    private Total total = Total.NONE;
-    private Optional<Example> unread = Optional.empty();
-    private long chars;
+    private static final List<String> EMPTY_JSON = List.of("null", "[]", "{}");
+    private static final JsonFactory JSON_OF_NAMES = FieldScanner.JSON_OF_READS
+            .rebuild()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
+    private final String path;
+    private final Use use;
     private final DecimalMark mark;
-    private final List<Value> values = new ArrayList<>();
+    private final List<Value> values = new ArrayList<>(1);
+    private final List<BigDecimal> numbers = new ArrayList<>(0);
+    private Total total = Total.NONE;
+    private Optional<Example> notANumber = Optional.empty();
+    private Optional<String> array = Optional.empty();
+    private boolean isPresent;
+    private long chars;
+    private long addedDigits;
 
-    /** A text, or else JSON. */
+    /** A string without its quotes, or else JSON. */
     private record Value(String text, boolean isQuoted) {
+        /** @param spelling JSON, or a string in quotes but without escapes */
+        static Value spelled(String spelling) {
+            return new Value(Comparison.unquoted(spelling), spelling.startsWith("\""));
+        }
+
         String json() {
             return isQuoted ? TextNode.valueOf(text).toString() : text;
         }
     }
 
-    FieldValue(String name, Use use, DecimalMark mark) {
-        this.path = Condition.fullPath(name);
-        this.isSummed = use != Use.VALUE;
-        this.keepsNumbers = use == Use.NUMBERS;
+    private FieldValue(String path, Use use, DecimalMark mark) {
+        this.path = path;
+        this.use = use;
         this.mark = mark;
     }
 
-    void clear() {
-        total = Total.NONE;
-        unread = Optional.empty();
-        chars = 0;
-        array = Optional.empty();
-        values.clear();
-        numbers.clear();
+    static FieldValue read(Fields fields, StatsField field, DecimalMark mark) throws TooCostlyException {
+        FieldValue value = new FieldValue(fields.meant(field.path()), field.use(), mark);
+        Optional<Part> part = fields.partOf(value.path);
+        if (value.path.startsWith(EventFilter.HEADERS)) {
+            value.addHeaders(fields.headersAt(value.path));
+        } else if (value.path.indexOf('.') >= 0) {
+            value.addAll(fields.find(value.path));
+        } else if (part.isPresent()) {
+            value.addWhole(part.get());
+        }
+        return value;
     }
 
-    @Override
-    public Total total() {
-        return total;
-    }
-
-    @Override
-    public List<BigDecimal> numbers() {
-        return numbers;
-    }
-
-    @Override
-    public Optional<Example> notANumber() {
-        return unread;
-    }
-
-    @Override
-    public Optional<String> array() {
-        return array;
-    }
-
-    @Override
-    public long chars() {
-        return chars;
-    }
-
-    /** @param spelling JSON, or a string in quotes but without escapes */
-    void addSpelled(String spelling, ValueType type) {
-        add(Comparison.unquoted(spelling), spelling.startsWith("\""), type);
-    }
-
-    /** Adds the number that a schema means by a value, or else its last spelling. The number for Infinity only has an order. */
-    void add(String text, boolean isQuoted, ValueType type) {
-        Value value = new Value(text, isQuoted);
-        if (!type.equals(ValueType.ANY)) {
-            for (String other : type.spellings(isQuoted ? '"' + text + '"' : text)) {
-                boolean isMeant = other.startsWith("\"") ? value.isQuoted() : !other.contains("1e999");
-                value = isMeant ? new Value(Comparison.unquoted(other), other.startsWith("\"")) : value;
+    private void addHeaders(List<Fields.Header> headers) throws TooCostlyException {
+        for (Fields.Header header : headers) {
+            if (header.value().isPresent()) {
+                add(new Value(Condition.textOf(header.value().get().textOrBase64()), true), ValueType.ANY);
             }
         }
-        if (isSummed) {
-            addNumber(value, type);
-        } else if ((chars += value.text().length() + 3) <= MAX_CHARS) {
-            values.add(value);
+    }
+
+    private void addAll(Found found) throws TooCostlyException {
+        array = found.array();
+        for (int i = 0; i < found.values().size(); i++) {
+            add(found.values().get(i).value());
         }
     }
 
-    private void addNumber(Value value, ValueType type) {
-        String text = value.text();
+    private void addWhole(Part part) throws TooCostlyException {
+        if (part.json().isPresent()) {
+            add(part.json().get());
+        } else {
+            add(new Value(part.textOrBase64(), true), ValueType.ANY);
+        }
+    }
+
+    private void add(FieldNode node) throws TooCostlyException {
+        isPresent = true;
+        switch (node) {
+            case Scalar scalar -> add(meantBy(scalar), scalar.type());
+            case Array elements -> addArray(elements);
+            case Struct struct
+            when struct.meaning().isPresent() -> add(struct.meaning().get());
+            case Struct _ -> add(new Value(node.json(), false), ValueType.ANY);
+        }
+    }
+
+    /** A sum takes the elements of an array, and any other use the whole array. */
+    private void addArray(Array node) throws TooCostlyException {
+        if (array.isEmpty() && hasSeveralElements(node)) {
+            array = Optional.of(path);
+        }
+        if (use == Use.VALUE) {
+            add(Value.spelled(node.type().decode(node.json()).orElseGet(node::json)), ValueType.ANY);
+            return;
+        }
+        for (int i = 0; i < node.elements().size(); i++) {
+            add(node.elements().get(i));
+        }
+    }
+
+    private static boolean hasSeveralElements(Array node) {
+        return node.size() > 1
+                || (node.size() == 1 && node.elements().getFirst() instanceof Array inner && hasSeveralElements(inner));
+    }
+
+    /** Returns the number that a schema means by a value, or else its last spelling. */
+    private static Value meantBy(Scalar scalar) {
+        Value value = new Value(scalar.text(), scalar.kind() != Scalar.Kind.LITERAL);
+        if (scalar.type().equals(ValueType.ANY)) {
+            return value;
+        }
+        for (String spelling : scalar.type().spellings(value.isQuoted() ? '"' + value.text() + '"' : value.text())) {
+            Value other = Value.spelled(spelling);
+            // The number for Infinity serves only to order values.
+            if (other.isQuoted() ? value.isQuoted() : !spelling.contains("1e999")) {
+                value = other;
+            }
+        }
+        return value;
+    }
+
+    private void add(Value value, ValueType type) throws TooCostlyException {
+        if (use == Use.VALUE) {
+            chars += value.text().length() + 3;
+            if (chars <= MAX_CHARS) {
+                values.add(value);
+            }
+            return;
+        }
         BigDecimal number = number(value, type);
         if (number != null) {
-            Total single = Total.of(number);
-            total = total.plus(single);
-            if (keepsNumbers) {
-                keep(number, single.digits());
-            }
-        } else if (!text.isBlank()
-                && (value.isQuoted() || !List.of("null", "[]", "{}").contains(text))) {
-            boolean needsMark = mark == DecimalMark.UNNAMED && DecimalMark.isNeededFor(text);
-            Example example = new Example(path, text, needsMark ? Example.DECIMAL_MARK : "number");
-            unread = needsMark || unread.isEmpty() ? Optional.of(example) : unread;
+            addNumber(number);
+        } else if (!value.text().isBlank() && (value.isQuoted() || !EMPTY_JSON.contains(value.text()))) {
+            addOtherThanNumber(value.text());
         }
     }
 
-    private void keep(BigDecimal number, int digits) {
-        chars += digits + 3;
-        if (chars <= MAX_CHARS) {
-            numbers.add(number);
+    private void addNumber(BigDecimal number) throws TooCostlyException {
+        Total single = Total.of(number);
+        total = total.plus(single);
+        addedDigits += total.digits();
+        if (addedDigits > MAX_ADDED_DIGITS) {
+            throw new TooCostlyException();
+        }
+        if (use == Use.NUMBERS) {
+            chars += single.digits() + 3;
+            if (chars <= MAX_CHARS) {
+                numbers.add(number);
+            }
+        }
+    }
+
+    private void addOtherThanNumber(String text) {
+        boolean needsMark = mark == DecimalMark.UNNAMED && DecimalMark.isNeededFor(text);
+        if (needsMark || notANumber.isEmpty()) {
+            notANumber = Optional.of(new Example(path, text, needsMark ? Example.DECIMAL_MARK : "number"));
         }
     }
 
@@ -128,31 +195,69 @@ final class FieldValue implements StatsField {
         if (text.length() > 2 * MAX_DIGITS || (value.isQuoted() && Comparison.isCode(text, type.isText()))) {
             return null;
         }
-        // Only a text has a choice of its mark.
+        // Only a string has a choice of its mark.
         DecimalMark own = type.isText() || type.equals(ValueType.ANY) ? mark : DecimalMark.UNNAMED;
         try {
+            boolean isJsonNumber = !value.isQuoted() && text.charAt(0) <= '9';
             BigDecimal number =
-                    value.isQuoted() || text.charAt(0) > '9' ? own.read(text).orElse(null) : new BigDecimal(text);
-            return number != null
-                            && number.precision() <= MAX_DIGITS
-                            && Math.abs(number.precision() - 1L - number.scale()) <= MAX_DIGITS
-                    ? number
-                    : null;
+                    isJsonNumber ? new BigDecimal(text) : own.read(text).orElse(null);
+            return number != null && isWithinLimit(number) ? number : null;
         } catch (NumberFormatException exponentBeyondAnInt) {
             return null;
         }
     }
 
-    @Override
+    private static boolean isWithinLimit(BigDecimal number) {
+        return number.precision() <= MAX_DIGITS && Math.abs(number.precision() - 1L - number.scale()) <= MAX_DIGITS;
+    }
+
+    /** Returns whether a key or value has the field, even if only as null. */
+    boolean isPresent() {
+        return isPresent;
+    }
+
+    public Total total() {
+        return total;
+    }
+
+    public List<BigDecimal> numbers() {
+        return numbers;
+    }
+
+    /** Returns a value that is left out of the total, although it is neither null nor empty. */
+    public Optional<Example> notANumber() {
+        return notANumber;
+    }
+
+    /** Returns the full path of the outermost array with several elements that is the field, or contains it. */
+    public Optional<String> array() {
+        return array;
+    }
+
+    /** Returns about how many characters the values or the single numbers have. */
+    public long chars() {
+        return chars;
+    }
+
+    /** Returns the value. Several values, as of a repeated name or of {@code items.sku}, become an array. */
+    public String json() {
+        return switch (values.size()) {
+            case 0 -> "null";
+            case 1 -> values.getFirst().json();
+            default -> values.stream().map(Value::json).collect(Collectors.joining(",", "[", "]"));
+        };
+    }
+
+    /** Returns the name of the record's group; null without a value. All spellings of a value have the same name. */
     public @Nullable String name() {
-        if (values.size() == 1 && values.get(0).isQuoted()) {
-            return values.get(0).text();
+        if (values.size() == 1 && values.getFirst().isQuoted()) {
+            return values.getFirst().text();
         }
         String json = json();
         if ("[{".indexOf(json.charAt(0)) < 0) {
             return json.equals("null") ? null : nameOfScalar(new Value(json, false));
         }
-        try (JsonParser parser = EventFilter.JSON_OF_SEARCH.createParser(json)) {
+        try (JsonParser parser = JSON_OF_NAMES.createParser(json)) {
             parser.nextToken();
             return nameOf(parser);
         } catch (IOException nestedTooDeeply) {
@@ -177,19 +282,13 @@ final class FieldValue implements StatsField {
             return name + ":" + nameOf(json);
         }
         List<String> parts = new ArrayList<>();
-        for (int length = 0; length <= MAX_NAME_CHARS && !json.nextToken().isStructEnd(); ) {
+        int length = 0;
+        while (length <= MAX_NAME_CHARS && !json.nextToken().isStructEnd()) {
             parts.add(nameOf(json));
             length += parts.getLast().length();
         }
         return first == JsonToken.START_ARRAY
                 ? "[" + String.join(",", parts) + "]"
                 : parts.stream().sorted().collect(Collectors.joining(",", "{", "}"));
-    }
-
-    @Override
-    public String json() {
-        return values.size() > 1
-                ? values.stream().map(Value::json).collect(Collectors.joining(",", "[", "]"))
-                : values.isEmpty() ? "null" : values.get(0).json();
     }
 }

@@ -10,7 +10,10 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.event.ruler.Machine;
 import software.amazon.event.ruler.MachineComplexityEvaluator;
@@ -68,6 +71,7 @@ sealed interface FilterCondition {
      * @param allowed the list, as the pattern has it
      * @param ranges the arguments of its operators {@code numeric}
      * @param comparisons the pairs of each of its operators {@code compare}
+     * @param strings the other entries in quotes, if all are strings that only their own spelling matches
      * @param machine has the other entries of the list
      * @param affirming has those without {@code anything-but}
      * @param hidesSurrogates whether both need {@link HiddenSurrogates}
@@ -79,6 +83,8 @@ sealed interface FilterCondition {
             JsonNode allowed,
             List<JsonNode> ranges,
             List<List<Comparison>> comparisons,
+            Optional<Set<String>> strings,
+            boolean hasNumber,
             Machine machine,
             Machine affirming,
             boolean hidesSurrogates,
@@ -126,7 +132,7 @@ sealed interface FilterCondition {
                         ? point.and(comma)
                         : FilterResult.of(new Example(name, Comparison.unquoted(value), Example.DECIMAL_MARK));
             }
-            List<String> spellings = type.spellings(value);
+            List<String> spellings = type.equals(ValueType.ANY) ? List.of(value) : type.spellings(value);
             FilterResult any = FilterResult.NO;
             for (List<Comparison> pairs : comparisons) {
                 FilterResult all = FilterResult.YES;
@@ -143,7 +149,22 @@ sealed interface FilterCondition {
             return comparisons.stream().anyMatch(pairs -> Comparison.areAboutNull(pairs, operator));
         }
 
+        boolean hasGlob() {
+            return comparisons.stream().flatMap(List::stream).anyMatch(Comparison::hasGlob);
+        }
+
+        /** Returns whether the list has only what a typed condition gives, and no other operator of Lambda. */
+        boolean mayBeTyped() {
+            return allowed.valueStream()
+                    .allMatch(entry ->
+                            entry.isValueNode() || entry.has(Comparison.NAME) || entry.has("equals-ignore-case"));
+        }
+
         private boolean matches(Machine entries, String value) {
+            // Event Ruler takes longer than the parser does for the whole record.
+            if (strings.isPresent()) {
+                return strings.get().contains(value);
+            }
             return !entries.rulesForEvent(new String[] {FIELD, hidesSurrogates ? HiddenSurrogates.hide(value) : value})
                             .isEmpty()
                     || isInARange(value);
@@ -192,12 +213,8 @@ sealed interface FilterCondition {
                     .anyMatch(operator -> operator.path("exists").asBoolean(false));
         }
 
-        boolean hasNumber() {
-            return hasNumber(allowed);
-        }
-
-        private static boolean hasNumber(JsonNode node) {
-            return node.isNumber() || node.valueStream().anyMatch(Leaf::hasNumber);
+        private static boolean containsNumber(JsonNode node) {
+            return node.isNumber() || node.valueStream().anyMatch(Leaf::containsNumber);
         }
 
         private static boolean asksForAbsence(JsonNode operator) {
@@ -250,11 +267,26 @@ sealed interface FilterCondition {
                         .filter(isComparison)
                         .map(entry -> Comparison.allOf(entry.path(Comparison.NAME)))
                         .toList(),
+                strings(value.valueStream().filter(isComparison.negate()).toList()),
+                Leaf.containsNumber(value),
                 machine,
                 value.valueStream().anyMatch(isNegation) ? machine(value, isComparison.or(isNegation)) : machine,
                 HiddenSurrogates.areNeeded(value),
                 operators(value),
                 wildcardStates(value, machine));
+    }
+
+    /** In UTF-8, which Event Ruler compares, half of a surrogate pair is a question mark. */
+    private static Optional<Set<String>> strings(List<JsonNode> entries) {
+        boolean arePlain = entries.stream()
+                .allMatch(entry -> entry.isTextual()
+                        && FilterShortcut.isLiteral(entry)
+                        && !entry.asText().contains("?"));
+        return arePlain
+                ? Optional.of(entries.stream()
+                        .map(entry -> '"' + entry.asText() + '"')
+                        .collect(Collectors.toSet()))
+                : Optional.empty();
     }
 
     private static Machine machine(JsonNode allowed, Predicate<JsonNode> isLeftOut) {

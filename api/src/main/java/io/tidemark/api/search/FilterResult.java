@@ -46,9 +46,9 @@ public record FilterResult(Verdict verdict, Optional<Example> uncompared) {
         return uncompared.isPresent() && uncompared.get().needsDecimalMark();
     }
 
-    /** Puts the name of an object before that of the example's field. */
+    /** Puts the name of an object before that of the example's field. Unparsed text is in no field. */
     FilterResult inside(String name) {
-        if (uncompared.isEmpty()) {
+        if (uncompared.isEmpty() || uncompared.get().isUnparsed()) {
             return this;
         }
         Example inner = uncompared.get();

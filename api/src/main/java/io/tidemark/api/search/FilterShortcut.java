@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 
 /**
  * Rules out the records of a search that lack a text which the patterns need, or whose fields plainly have other values.
- * This is the only place where a filter judges a record without parsing it. It rules out only what {@link EventFilter} would
- * pass over. So each record that fails only by a value that {@code compare} cannot read is parsed and counted. Thread-safe.
+ * This is the only place where a filter judges a record without parsing it. It rules out only what {@link PatternMatcher} would
+ * skip. So each record that fails only by a value that {@code compare} cannot read is parsed and counted. Thread-safe.
  */
 final class FilterShortcut {
     /** To look for more texts of one field would take longer than to parse. */
@@ -90,7 +90,7 @@ final class FilterShortcut {
                     .reduce(Predicate::or)
                     .orElse(ANY);
         }
-        if (part.isEmpty() || leaf.allowsAbsence() || formats.hasPattern()) {
+        if (part.isEmpty() || leaf.allowsAbsence() || formats.mayFitBrokenJson()) {
             return ANY;
         }
         // A log line can have a field without its name, and without the syntax of JSON.
@@ -114,7 +114,7 @@ final class FilterShortcut {
     }
 
     /** A number has many spellings, so only texts and prefixes count. */
-    private static boolean isLiteral(JsonNode entry) {
+    static boolean isLiteral(JsonNode entry) {
         return textOf(entry).isTextual()
                 && !NOT_LITERAL.matcher(textOf(entry).asText()).find();
     }

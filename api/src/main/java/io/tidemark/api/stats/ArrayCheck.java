@@ -1,9 +1,8 @@
 package io.tidemark.api.stats;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.search.Condition;
-import io.tidemark.api.search.StatsField;
+import io.tidemark.api.search.FieldValue;
 import io.tidemark.common.ErrorName;
 import io.tidemark.record.StoredRecord;
 import java.util.HashMap;
@@ -22,30 +21,18 @@ final class ArrayCheck {
     /** For each array that the records have shown, the first of those paths that leads into it. */
     private final Map<String, Optional<String>> conflicts = new HashMap<>();
 
-    /** @param patterns those of the parameter {@code filters} */
-    ArrayCheck(List<String> groupBy, JsonNode patterns) {
-        this.namedPaths = Stream.concat(
-                        groupBy.stream().map(Condition::fullPath),
-                        patterns.valueStream().flatMap(pattern -> pathsIn(pattern, "")))
+    /** @param tested the full paths that the conditions test */
+    ArrayCheck(List<String> groupBy, List<String> tested) {
+        this.namedPaths = Stream.concat(groupBy.stream().map(Condition::fullPath), tested.stream())
                 .toList();
     }
 
-    private static Stream<String> pathsIn(JsonNode pattern, String prefix) {
-        return pattern.propertyStream().flatMap(field -> {
-            if (field.getKey().equals("$or")) {
-                return field.getValue().valueStream().flatMap(alternative -> pathsIn(alternative, prefix));
-            }
-            String path = prefix + field.getKey();
-            return field.getValue().isObject() ? pathsIn(field.getValue(), path + ".") : Stream.of(path);
-        });
-    }
-
     /**
-     * Returns the error if the field's present value is in such an array.
+     * Returns the error if the field's value is in such an array.
      *
      * @param name that of the aggregated field
      */
-    Optional<HttpErrorException> refusal(String name, StatsField field, int partition, StoredRecord record) {
+    Optional<HttpErrorException> refusal(String name, FieldValue field, int partition, StoredRecord record) {
         if (field.array().isEmpty()) {
             return Optional.empty();
         }

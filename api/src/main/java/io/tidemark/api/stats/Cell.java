@@ -1,7 +1,7 @@
 package io.tidemark.api.stats;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.tidemark.api.search.StatsField;
+import io.tidemark.api.search.FieldValue;
 import io.tidemark.api.search.Total;
 import io.tidemark.api.stats.StatsQuery.Kind;
 import io.tidemark.record.StoredRecord;
@@ -39,8 +39,8 @@ sealed interface Cell {
         };
     }
 
-    /** Returns the most bytes by which the field's present value lets a cell of this kind grow. */
-    static long maxGrowth(Kind kind, StatsField field) {
+    /** Returns the most bytes by which the field's value lets a cell of this kind grow. */
+    static long maxGrowth(Kind kind, FieldValue field) {
         return switch (kind) {
             case NUMBERS -> 8;
             // A sum can have the digits of both extremes, and some more for the count.
@@ -51,8 +51,8 @@ sealed interface Cell {
         };
     }
 
-    /** Adds the field's present value, which is that of the record. */
-    void add(StatsField field, int partition, StoredRecord record, PageSpace space);
+    /** Adds the record's value of the field. */
+    void add(FieldValue field, int partition, StoredRecord record, PageSpace space);
 
     void write(JsonGenerator json) throws IOException;
 
@@ -68,7 +68,7 @@ sealed interface Cell {
         private long count;
 
         @Override
-        public void add(StatsField field, int partition, StoredRecord record, PageSpace space) {
+        public void add(FieldValue field, int partition, StoredRecord record, PageSpace space) {
             long before = count;
             count += field.total().count();
             space.addGrowth(before, count);
@@ -84,7 +84,7 @@ sealed interface Cell {
         private @Nullable BigDecimal sum;
 
         @Override
-        public void add(StatsField field, int partition, StoredRecord record, PageSpace space) {
+        public void add(FieldValue field, int partition, StoredRecord record, PageSpace space) {
             Total more = field.total();
             if (more.count() > 0) {
                 BigDecimal next = sum == null ? more.sum() : sum.add(more.sum());
@@ -108,7 +108,7 @@ sealed interface Cell {
         }
 
         @Override
-        public void add(StatsField field, int partition, StoredRecord record, PageSpace space) {
+        public void add(FieldValue field, int partition, StoredRecord record, PageSpace space) {
             Total more = field.total();
             BigDecimal candidate = isMax ? more.max() : more.min();
             if (more.count() > 0 && (extreme == null || candidate.compareTo(extreme) == (isMax ? 1 : -1))) {
@@ -132,7 +132,7 @@ sealed interface Cell {
         private int bytes = EMPTY_BYTES;
 
         @Override
-        public void add(StatsField field, int partition, StoredRecord record, PageSpace space) {
+        public void add(FieldValue field, int partition, StoredRecord record, PageSpace space) {
             if (record.timestampMs() < timeMs) {
                 return;
             }
@@ -174,7 +174,7 @@ sealed interface Cell {
         }
 
         @Override
-        public void add(StatsField field, int partition, StoredRecord record, PageSpace space) {
+        public void add(FieldValue field, int partition, StoredRecord record, PageSpace space) {
             List<BigDecimal> numbers = field.numbers();
             for (int i = 0; i < numbers.size(); i++) {
                 BigDecimal number = numbers.get(i).round(rounding).stripTrailingZeros();
@@ -203,7 +203,7 @@ sealed interface Cell {
         private final Set<String> names = new HashSet<>();
 
         @Override
-        public void add(StatsField field, int partition, StoredRecord record, PageSpace space) {
+        public void add(FieldValue field, int partition, StoredRecord record, PageSpace space) {
             String name = field.name();
             if (name == null) {
                 return;

@@ -1,14 +1,16 @@
 package io.tidemark.api.stats;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.search.DecimalMark;
+import io.tidemark.api.search.FieldValue;
+import io.tidemark.api.search.ReadConditions;
 import io.tidemark.api.search.StatsField;
 import io.tidemark.api.search.StatsField.Use;
 import io.tidemark.api.search.StatsFields;
+import io.tidemark.api.search.StatsFields.Reading;
 import io.tidemark.api.stats.StatsQuery.Kind;
 import io.tidemark.range.Aggregation;
 import io.tidemark.range.RangePage.LostOffsets;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class GroupAggregation implements Aggregation, AutoCloseable {
     /** The most bytes for one entry of {@code too_large}. */
     private static final int TOO_LARGE_BYTES = 110;
-
-    private static final Example TOO_LARGE = new Example("value", "(too large)", "number");
 
     private final StatsQuery query;
     private final String id;
@@ -62,19 +62,19 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
     }
 
     /**
-     * @param patterns the conditions of the read, as the parameter {@code filters} has them
+     * @param conditions it tests them itself, in the same scan that finds its fields
      * @param maxBytes ends the page, after at least one record
      */
     public GroupAggregation(
             StatsQuery query,
-            JsonNode patterns,
+            Optional<ReadConditions> conditions,
             DecimalMark mark,
             LogFormats formats,
             long maxBytes,
             RecordDecoder decoder) {
         this.query = query;
         this.id = query.id(mark) + formats.id();
-        StatsFields.Builder wanted = new StatsFields.Builder(mark);
+        StatsFields.Builder wanted = new StatsFields.Builder();
         this.groupBy = query.groupBy().stream()
                 .map(name -> wanted.add(name, Use.VALUE))
                 .toArray(StatsField[]::new);
@@ -85,8 +85,9 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
         this.numberFields = query.fieldsOf(kind -> kind.use != Use.VALUE).stream()
                 .map(name -> new NumberField(name, wanted.add(name, tallied.contains(name) ? Use.NUMBERS : Use.TOTAL)))
                 .toArray(NumberField[]::new);
-        this.fields = wanted.build(formats, decoder);
-        this.arrays = new ArrayCheck(query.groupBy(), patterns);
+        this.fields = wanted.build(conditions, mark, formats, decoder);
+        this.arrays = new ArrayCheck(
+                query.groupBy(), conditions.map(ReadConditions::paths).orElse(List.of()));
         this.space = new PageSpace(maxBytes);
         this.groups = new Groups(query, space);
     }
@@ -101,80 +102,92 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
         if (refusal.isPresent()) {
             return false;
         }
-        if (!fields.read(record, match)) {
-            return skip(partition, record);
-        }
+        return switch (fields.read(record, match)) {
+            case Reading.Values values -> add(partition, record, values);
+            case Reading.Unreadable unreadable -> skip(partition, record, unreadable.cause());
+            case Reading.LeftOut leftOut -> {
+                countUncompared(leftOut.uncompared());
+                yield true;
+            }
+        };
+    }
+
+    private boolean add(int partition, StoredRecord record, Reading.Values values) {
         @Nullable String[] names = new String[groupBy.length];
         long maxGrowth = Groups.MAX_FRAME_BYTES;
         for (int i = 0; i < groupBy.length; i++) {
-            names[i] = groupBy[i].name();
-            if (isTooLong(groupBy[i], names[i])) {
-                return skip(partition, record);
+            names[i] = values.of(groupBy[i]).name();
+            if (isTooLong(values.of(groupBy[i]), names[i])) {
+                return skip(partition, record, StatsFields.TOO_LARGE);
             }
             maxGrowth += PageSpace.bytesOf(names[i]);
         }
-        if (hasTooLongValues()) {
-            return skip(partition, record);
+        if (hasTooLongValues(values)) {
+            return skip(partition, record, StatsFields.TOO_LARGE);
         }
         for (Column column : columns) {
             if (column.kind() != Kind.LAST && refusal.isEmpty()) {
-                refusal = arrays.refusal(column.name(), column.field(), partition, record);
+                refusal = arrays.refusal(column.name(), values.of(column.field()), partition, record);
             }
-            maxGrowth += Cell.EMPTY_BYTES + Cell.maxGrowth(column.kind(), column.field());
+            maxGrowth += Cell.EMPTY_BYTES + Cell.maxGrowth(column.kind(), values.of(column.field()));
         }
         if (!space.hasRoomFor(maxGrowth)) {
             return false;
         }
         Cell[] cells = groups.add(record.timestampMs(), names).cells;
         for (int i = 0; i < columns.length; i++) {
-            cells[i].add(columns[i].field(), partition, record, space);
+            cells[i].add(values.of(columns[i].field()), partition, record, space);
         }
-        countUnusedValues();
+        countUnusedValues(values);
         return true;
     }
 
-    private static boolean isTooLong(StatsField field, @Nullable String name) {
-        return field.chars() > StatsField.MAX_CHARS || (name != null && name.length() > StatsField.MAX_NAME_CHARS);
+    private static boolean isTooLong(FieldValue field, @Nullable String name) {
+        return field.chars() > FieldValue.MAX_CHARS || (name != null && name.length() > FieldValue.MAX_NAME_CHARS);
     }
 
     /** One limit holds for all last values and tallied numbers together, so that any record fits into a response. */
-    private boolean hasTooLongValues() {
+    private boolean hasTooLongValues(Reading.Values values) {
         long chars = 0;
         for (Column column : columns) {
             if (column.kind() == Kind.LAST || column.kind() == Kind.TALLY) {
-                chars += column.field().chars();
+                chars += values.of(column.field()).chars();
             } else if (column.kind() == Kind.DISTINCT
-                    && isTooLong(column.field(), column.field().name())) {
+                    && isTooLong(
+                            values.of(column.field()), values.of(column.field()).name())) {
                 return true;
             }
         }
-        return chars > StatsField.MAX_CHARS;
+        return chars > FieldValue.MAX_CHARS;
     }
 
     /** Reports a record that is in no group. Returns false if the page has no room for that. */
-    private boolean skip(int partition, StoredRecord record) {
+    private boolean skip(int partition, StoredRecord record, Example cause) {
         if (!space.hasRoomFor(TOO_LARGE_BYTES)) {
             return false;
         }
         space.addBytes(TOO_LARGE_BYTES);
         tooLarge.add(new LostOffsets(partition, record.offset(), record.offset() + 1));
-        uncompared =
-                uncompared.plus(new Uncompared(1, Optional.of(fields.unread().orElse(TOO_LARGE))));
+        countUncompared(Optional.of(cause));
         return true;
     }
 
     /** Counts the fields without a number, and the record once if it has a value that cannot be used. */
-    private void countUnusedValues() {
-        Optional<Example> example = fields.unread();
+    private void countUnusedValues(Reading.Values values) {
+        Optional<Example> example = values.unread();
         for (NumberField number : numberFields) {
-            if (number.field.total().count() == 0) {
+            if (values.of(number.field).total().count() == 0) {
                 number.recordsWithout++;
             }
-            Optional<Example> other = number.field.notANumber();
+            Optional<Example> other = values.of(number.field).notANumber();
             if (other.isPresent()) {
                 example = example.map(first -> first.or(other.get())).or(() -> other);
             }
         }
+        countUncompared(example);
+    }
+
+    private void countUncompared(Optional<Example> example) {
         if (example.isPresent()) {
             uncompared = uncompared.plus(new Uncompared(1, example));
         }

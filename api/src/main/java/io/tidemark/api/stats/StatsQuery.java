@@ -27,7 +27,7 @@ public record StatsQuery(
     private static final int MAX_FIELDS = 10;
     private static final int MAX_FIELD_CHARS = 200;
 
-    /** The scanner needs memory for each pair of dots. */
+    /** The scanner calls itself for each dot. */
     private static final int MAX_FIELD_DOTS = 20;
 
     /** A double has no more. */

@@ -37,7 +37,7 @@ class RecordJsonTest {
 
     private static void requireEstimates(StoredRecord record) {
         for (Optional<RecordDataFormat> format : FORMATS) {
-            long size = new RecordJson(format, format, true).carriedSize(record);
+            long size = new RecordJson(format, format, Optional.empty(), true).carriedSize(record);
             assertThat(RecordJson.maxCarriedSize(record)).isGreaterThanOrEqualTo(size);
             assertThat(RecordJson.surelyFits(record, size - 1)).isFalse();
         }

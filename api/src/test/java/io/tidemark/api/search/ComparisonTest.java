@@ -113,7 +113,7 @@ class ComparisonTest {
 
     private static FilterResult test(String pattern, String value, DecimalMark mark) {
         List<String> patterns = List.of(("{'value':" + pattern + "}").replace('\'', '"'));
-        return HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns, mark, LogFormats.DEFAULT, SCHEMAS))
+        return HttpErrorConverter.valueOf(ReadConditions.compile(patterns, mark, LogFormats.DEFAULT, SCHEMAS))
                 .test(new StoredRecord(
                         0, 0, Optional.empty(), Optional.of(Bytes.utf8(value.replace('\'', '"'))), List.of()));
     }

@@ -97,18 +97,17 @@ class FilterShortcutTest {
             RandomFilterCase random = new RandomFilterCase(seed);
             String pattern = random.pattern();
             DecimalMark mark = List.of(DecimalMark.values()).get((int) Math.floorMod(seed, 3L));
-            EventFilter.RecordTest quick = compile(pattern, mark, /* takesShortcut= */ true);
-            EventFilter.RecordTest parsing = compile(pattern, mark, /* takesShortcut= */ false);
+            ReadConditions conditions = compile(pattern, mark);
             FilterShortcut shortcut = shortcut(pattern, mark);
             for (int i = 0; i < 200; i++) {
                 String key = random.data();
                 String value = random.data();
                 StoredRecord record = record(key, value);
-                FilterResult expected = parsing.test(record);
+                FilterResult expected = conditions.test(record);
 
-                assertThat(quick.test(record))
+                assertThat(conditions.rulesOut(record) && !expected.isNo())
                         .as("%s for %s and %s", pattern, key, value)
-                        .isEqualTo(expected);
+                        .isFalse();
                 verdicts.merge(expected.verdict(), 1, Integer::sum);
                 ruledOut.addAndGet(shortcut.rulesOut(record) ? 1 : 0);
             }
@@ -149,6 +148,9 @@ class FilterShortcutTest {
                         record(value, "{}"),
                         record("k", value),
                         record("k", "{'a':" + value + "}"),
+                        record("k", "a=" + value),
+                        record("k", "2026-05-20T10:00:00.000Z\tr1\tINFO\t{'a':" + value + "}"),
+                        record("k", "10:00 a: " + value),
                         record("k", "{'a':[{'key':" + value + "}],'b':" + value + "}")))
                 .toList();
 
@@ -164,18 +166,18 @@ class FilterShortcutTest {
     }
 
     private static void requireSameVerdicts(String pattern, List<StoredRecord> records) {
-        EventFilter.RecordTest quick = compile(pattern, DecimalMark.UNNAMED, /* takesShortcut= */ true);
-        EventFilter.RecordTest parsing = compile(pattern, DecimalMark.UNNAMED, /* takesShortcut= */ false);
+        ReadConditions conditions = compile(pattern, DecimalMark.UNNAMED);
 
         assertThat(records)
                 .as(pattern)
                 .isNotEmpty()
-                .allMatch(record -> quick.test(record).equals(parsing.test(record)));
+                .noneMatch(record ->
+                        conditions.rulesOut(record) && !conditions.test(record).isNo());
     }
 
-    private static EventFilter.RecordTest compile(String pattern, DecimalMark mark, boolean takesShortcut) {
+    private static ReadConditions compile(String pattern, DecimalMark mark) {
         return HttpErrorConverter.valueOf(
-                EventFilter.compileForSearch(List.of(json(pattern)), mark, LogFormats.DEFAULT, SCHEMAS, takesShortcut));
+                ReadConditions.compile(List.of(json(pattern)), mark, LogFormats.DEFAULT, SCHEMAS));
     }
 
     private static FilterShortcut shortcut(String pattern, DecimalMark mark) {

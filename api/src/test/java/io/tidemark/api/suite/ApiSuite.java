@@ -29,6 +29,9 @@ public abstract class ApiSuite {
     class LogSearch extends LogSearchTest {}
 
     @Nested
+    class ReleasedTokens extends ReleasedTokensTest {}
+
+    @Nested
     class Stats extends StatsTest {}
 
     @Nested

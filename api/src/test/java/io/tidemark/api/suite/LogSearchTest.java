@@ -12,6 +12,7 @@ import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -233,6 +234,68 @@ abstract class LogSearchTest {
         assertThat(offsets(api.get(TOPIC + "/partitions/0/records?offset=0&regex=HTTP.1&exclude=probe")
                         .json()))
                 .containsExactly("5");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'where':'value>6'                          | 0 2 3
+        'where':'value=7'                          | 0
+        'where':'value.value>6'                    | 0 3
+        'where':'value=*7*'                        | 0 4
+        'where':'value!=null'                      | 0 1 2 3 4
+        'filters':[{'value':[{'wildcard':'*7*'}]}] | 0 1 4
+        """)
+    void valueMeansTheFieldOfThatNameIfARecordHasOne(String fields, String offsets) {
+        append(List.of("{'value':7}", "{'value':5,'n':7}", "8", "unit=kg value=9", "{'n':7}", "{'value':null}"));
+
+        assertThat(String.join(" ", offsets(page(fields)))).isEqualTo(offsets);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        {'n':1.10,'u':{'id':'a'}}           ~ n, u.id,none ~ n=1.10;u.id='a'
+        {'n':1.10,'u':{'id':'a'},'e':{}}    ~ *            ~ n=1.10;u.id='a';e={}
+        {'n':1,'u':{'id':'a'}}              ~ *,u          ~ n=1;u.id='a';u={'id':'a'}
+        {'l':[{'k':1},{'k':2}]}             ~ *            ~ l=[{'k':1},{'k':2}];l.k=[1,2]
+        {'a,b':12345678901234567890}        ~ ['a,b']      ~ a,b=12345678901234567890
+        {'value':7}                         ~ value        ~ value=7
+        level=error n=5                     ~ value,n      ~ value='level=error n=5';n='5'
+        END RequestId: r1                   ~ *            ~ lambda.type='END';lambda.request_id='r1'
+        {'n':1}                             ~ none         ~ ``
+        {'n':                               ~ n            ~ null
+        """)
+    void fieldsComeAsJsonInStrings(String value, String names, String expected) {
+        append(List.of(value));
+        String query = "fields=" + URLEncoder.encode(json(names), UTF_8);
+
+        for (String route : List.of("/records?", "/partitions/0/records?offset=0&")) {
+            JsonNode fields = api.get(TOPIC + route + query).json().at("/data/0/fields");
+            String found = fields.propertyStream()
+                    .map(field -> field.getKey() + "=" + field.getValue().textValue())
+                    .collect(Collectors.joining(";"));
+
+            assertThat(fields.isNull() ? "null" : found).isEqualTo(json(expected));
+        }
+    }
+
+    @Test
+    void starGivesTheFirst200LeavesAndAPageCountsItsFields() {
+        append(List.of(IntStream.range(0, 300).mapToObj(i -> "f" + i + "=1").collect(Collectors.joining(" "))));
+        append(List.of("{'a':'" + "x".repeat(2_500_000) + "'}"));
+
+        assertThat(page("'fields':'*'").findValues("fields"))
+                .extracting(JsonNode::size)
+                .containsExactly(200, 0);
+        JsonNode twice = page("'fields':['a','value.a']").at("/data/1");
+        assertThat(twice.path("too_large").booleanValue()).isTrue();
+        assertThat(twice.path("fields").isNull()).isTrue();
+    }
+
+    @Test
+    void regexOnALargeRecordGivesTheRightResult() {
+        append(List.of("x".repeat(400_000) + "id=42", "x".repeat(400_000)));
+
+        assertThat(offsets(page("'regex':'id=(a{30}|[0-9]+)$'"))).containsExactly("0");
     }
 
     private void assertSelects(String fields, String offsets, int uncompared) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * passed the time of the oldest record that is wanted. A late record holds its partition back in that read, so a second
  * read looks for the partitions that must be asked by themselves.
  */
-record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int count) {
+record LastRecords(ApiClient api, SourceOptions source, Map<String, String> parameters, int count) {
     /** If more records have one time, it is cheaper to ask the later partitions until they have given enough of them. */
     private static final int MAX_TIES = 5_000;
 
@@ -53,7 +53,7 @@ record LastRecords(ApiClient api, SourceOptions source, TextFilter filter, int c
         ObjectNode query = JsonNodeFactory.instance.objectNode();
         query.put("order", "newest").put("isolation_level", source.isolation());
         TopicPages.FORMATS.forEach(query::put);
-        filter.parameters().forEach(query::put);
+        parameters.forEach(query::put);
         partitions.forEach(partition -> query.withArrayProperty("partition").add(partition.number()));
         List<ReadRecord> read = new ArrayList<>();
         long oldestMs = Long.MAX_VALUE;

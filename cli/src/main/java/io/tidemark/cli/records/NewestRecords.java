@@ -40,7 +40,7 @@ final class NewestRecords {
 
     RecordSample sample() {
         if (sample.isEmpty()) {
-            Page page = read(query.put("limit", RECORDS));
+            Page page = read(query.put("limit", RECORDS).put("fields", "*"));
             isRangeEmpty = page.records().isEmpty() && !page.fields().has("next_page_token");
             isWholeRange = !page.fields().has("next_page_token");
             sample = Optional.of(
@@ -82,7 +82,7 @@ final class NewestRecords {
     }
 
     private ObjectNode probe(String path, ArrayNode allowed) {
-        ObjectNode probe = query.deepCopy().put("limit", 1);
+        ObjectNode probe = query.deepCopy().put("limit", 1).without("fields");
         probe.putArray("filters").add(Condition.pattern(path, allowed));
         return probe;
     }

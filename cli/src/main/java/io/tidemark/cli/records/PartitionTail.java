@@ -24,7 +24,7 @@ final class PartitionTail {
 
     private final ApiClient api;
     private final SourceOptions source;
-    private final TextFilter filter;
+    private final Map<String, String> parameters;
     private final int partition;
     private final long start;
     private final long highWatermark;
@@ -32,11 +32,11 @@ final class PartitionTail {
     private final DroppedOffsets dropped;
     private long next;
 
-    /** The status is what the API says about the partition. */
-    PartitionTail(ApiClient api, SourceOptions source, JsonNode status, TextFilter filter) {
+    /** The status is what the API says about the partition. The parameters select records and their fields. */
+    PartitionTail(ApiClient api, SourceOptions source, JsonNode status, Map<String, String> parameters) {
         this.api = api;
         this.source = source;
-        this.filter = filter;
+        this.parameters = parameters;
         this.partition = status.path("partition_id").asInt();
         this.start = status.path("log_start_offset").asLong();
         this.highWatermark = status.path("high_watermark").asLong();
@@ -47,12 +47,13 @@ final class PartitionTail {
     }
 
     /** Returns the selected partitions, or all. Each begins at its end. */
-    static List<PartitionTail> of(ApiClient api, SourceOptions source, TextFilter filter) {
-        return of(api, api, source, filter);
+    static List<PartitionTail> of(ApiClient api, SourceOptions source, Map<String, String> parameters) {
+        return of(api, api, source, parameters);
     }
 
     /** @param forRecords sends the requests after the first ones */
-    static List<PartitionTail> of(ApiClient api, ApiClient forRecords, SourceOptions source, TextFilter filter) {
+    static List<PartitionTail> of(
+            ApiClient api, ApiClient forRecords, SourceOptions source, Map<String, String> parameters) {
         String path = source.path() + "/partitions";
         List<JsonNode> statuses = source.partitions.isEmpty()
                 ? api.list(path)
@@ -61,14 +62,14 @@ final class PartitionTail {
                         .map(number -> api.json(ApiCall.get(path + "/" + number)))
                         .toList();
         return statuses.stream()
-                .map(status -> new PartitionTail(forRecords, source, status, filter))
+                .map(status -> new PartitionTail(forRecords, source, status, parameters))
                 .toList();
     }
 
     /** Returns the partitions after so many, each at its start. Returns none if the user has selected partitions. */
     List<PartitionTail> addedAfter(int known) {
         List<PartitionTail> added = source.partitions.isEmpty()
-                ? of(api, source, filter).stream().skip(known).toList()
+                ? of(api, source, parameters).stream().skip(known).toList()
                 : List.of();
         added.forEach(tail -> tail.next = tail.start);
         return added;
@@ -148,7 +149,7 @@ final class PartitionTail {
 
     private Page fetch(long offset, Map<String, String> more) {
         Map<String, String> query = new TreeMap<>(TopicPages.FORMATS);
-        query.putAll(filter.parameters());
+        query.putAll(parameters);
         query.put("offset", Long.toString(offset));
         query.put("isolation_level", source.isolation());
         query.putAll(more);
@@ -158,7 +159,7 @@ final class PartitionTail {
         } catch (ApiRefusal e) {
             throw e.status() == 414
                     ? new CommandFailure(
-                            "The text of --grep is too long for a URL. Search for a part of it, or use read without --offset.")
+                            "The text of --grep or --exclude is too long for a URL. Search for a part of it, or use read without --offset.")
                     : e;
         }
     }

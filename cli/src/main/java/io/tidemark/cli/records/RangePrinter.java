@@ -183,7 +183,7 @@ final class RangePrinter {
         err.println(
                 "tidemark: " + saved.name() + " was saved inside the first page, so it cannot show whether the"
                         + " topic was created again since then. If it was, records are missing: delete that file, and start again.");
-        for (PartitionTail partition : PartitionTail.of(api, selection.source(), selection.filter())) {
+        for (PartitionTail partition : PartitionTail.of(api, selection.source(), Map.of())) {
             Long seen = saved.seenBefore().get(partition.number());
             if (seen != null) {
                 reportLoss(partition.number(), seen + 1, partition.start() - 1);

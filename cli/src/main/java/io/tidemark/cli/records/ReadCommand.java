@@ -200,6 +200,7 @@ public final class ReadCommand implements Runnable {
         typed.put("--fields", String.join(",", output.fields));
         Map<String, String> search = new TreeMap<>(filter.parameters());
         search.putAll(conditions.parameters());
+        search.putAll(conditions.parse.parameters());
         typed.put(
                 "search",
                 search.isEmpty()
@@ -260,7 +261,9 @@ public final class ReadCommand implements Runnable {
             }
         }
         firstHints.ifPresent(own -> own.print(count > 0));
-        printer.warnOfUnseenFields(spec.commandLine().getErr());
+        printer.warnOfUnseenFields(
+                spec.commandLine().getErr(),
+                record -> RecordSample.namesIn(record, api, range.source, conditions.parse));
         if (count == 0 && heldBack.isEmpty() && Terminal.showsErrors()) {
             (firstHints.isPresent() ? whyEmpty(hints) : Optional.of("No new records."))
                     .ifPresent(spec.commandLine().getErr()::println);
@@ -296,7 +299,9 @@ public final class ReadCommand implements Runnable {
 
     private long readFrom(ApiClient api, TypedOffset first, RecordPrinter printer) {
         Predicate<ReadRecord> selection = range.selection(times);
-        List<PartitionTail> partitions = PartitionTail.of(api, api.patient(), range.source, filter);
+        Map<String, String> parameters = output.parameters(conditions.parse);
+        parameters.putAll(filter.parameters());
+        List<PartitionTail> partitions = PartitionTail.of(api, api.patient(), range.source, parameters);
         if (first.isAbsolute() && partitions.size() > 1) {
             throw new CommandFailure("Each partition has its own offsets, so --offset needs one --partition.");
         }
@@ -328,6 +333,7 @@ public final class ReadCommand implements Runnable {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", newest ? "newest" : order);
         selected.forEach(query::put);
         TopicPages.FORMATS.forEach(query::put);
+        output.parameters(conditions.parse).forEach(query::put);
         // Only a read that follows has a token at its end.
         if (follow || place.isPresent()) {
             query.put("follow", true);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.Listing;
@@ -26,11 +27,14 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -64,7 +68,6 @@ final class RecordPrinter {
     /** The fields that are printed in place of key and value. */
     private final List<String> fields;
 
-    private final RecordFields finder;
     private final Set<String> unseenFields;
     private final int[] widths;
     private Optional<ReadRecord> example = Optional.empty();
@@ -98,14 +101,29 @@ final class RecordPrinter {
                 description = "print these fields as columns, in place of key and value, such as key,city,user.id")
         List<String> fields = new ArrayList<>();
 
-        RecordPrinter printer(CommandSpec spec, ZoneOption times) {
-            List<String> names = fields.stream()
+        private List<String> names() {
+            return fields.stream()
                     .map(String::strip)
                     .map(Condition::textOf)
                     .map(this::columnName)
                     .distinct()
                     .toList();
-            if (names.contains("") || (!names.isEmpty() && format == Format.VALUE)) {
+        }
+
+        /** Returns the parameters with which the API adds these fields to each record. */
+        Map<String, String> parameters(ParseOption parse) {
+            Map<String, String> parameters = new HashMap<>();
+            if (!fields.isEmpty()) {
+                parameters.put(
+                        "fields", JsonNodeFactory.instance.pojoNode(names()).toString());
+                parameters.putAll(parse.parameters());
+            }
+            return parameters;
+        }
+
+        RecordPrinter printer(CommandSpec spec, ZoneOption times) {
+            List<String> names = names();
+            if (names.contains("") || names.contains("*") || (!names.isEmpty() && format == Format.VALUE)) {
                 throw new ParameterException(
                         spec.commandLine(),
                         "--fields needs names such as city,user.id, and the format table, csv or jsonl");
@@ -125,7 +143,6 @@ final class RecordPrinter {
         this.out = out;
         this.format = format;
         this.fields = fields;
-        this.finder = new RecordFields(fields);
         this.unseenFields = new LinkedHashSet<>(fields);
         this.widths = new int[fields.isEmpty() ? 2 : fields.size()];
         this.isTerminal = isTerminal;
@@ -172,15 +189,13 @@ final class RecordPrinter {
     }
 
     /** Names the fields that were missing in all printed records. They are probably misspelled. */
-    synchronized void warnOfUnseenFields(PrintWriter errors) {
-        example.ifPresent(record -> unseenFields.forEach(name -> {
-            List<String> known = new RecordSample(List.of(record))
-                    .paths().stream()
-                            .map(path -> path.replaceFirst("^value\\.", ""))
-                            .toList();
-            errors.println(Terminal.safe(
-                    "tidemark: no printed record has the field " + name + "." + NearestName.hint(name, known)));
-        }));
+    synchronized void warnOfUnseenFields(PrintWriter errors, Function<ReadRecord, List<String>> allFields) {
+        if (example.isEmpty() || unseenFields.isEmpty()) {
+            return;
+        }
+        List<String> known = allFields.apply(example.get());
+        unseenFields.forEach(name -> errors.println(Terminal.safe(
+                "tidemark: no printed record has the field " + name + "." + NearestName.hint(name, known))));
     }
 
     private void printHeader(List<ReadRecord> first) {
@@ -217,8 +232,10 @@ final class RecordPrinter {
                 : Condition.textOf(json);
     }
 
+    /** Returns the JSON of each field, or an empty string if the record lacks it. */
     private String[] fieldsOf(ReadRecord record) {
-        String[] found = finder.find(record);
+        String[] found = new String[fields.size()];
+        Arrays.setAll(found, i -> record.fields().path(fields.get(i)).asText());
         unseenFields.removeIf(name -> !found[fields.indexOf(name)].isEmpty());
         return found;
     }

@@ -1,14 +1,22 @@
 package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.search.Condition;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.TopicPages;
+import io.tidemark.client.page.Page;
 import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,51 +25,68 @@ import java.util.stream.Stream;
 
 /** The fields of some records, by paths such as {@code key}, {@code value.user.id} and {@code headers.source}. */
 final class RecordSample {
-    /** Each field repeats the names of the objects around it, so deep JSON would need quadratic memory. */
-    private static final int MAX_PATH_CHARS = 200;
-
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .build();
 
     private final List<ReadRecord> records;
     private final Map<String, List<JsonNode>> values = new HashMap<>();
 
+    /** @param records from a read with {@code fields=*} */
     RecordSample(List<ReadRecord> records) {
         this.records = records;
         for (ReadRecord record : records) {
-            add("key", record.key());
-            add("value", record.value());
-            for (JsonNode header : record.headers()) {
-                add(
-                        "headers." + header.path("name").asText(),
-                        parse(header.path("text").asText()));
-            }
+            Set<String> objects = new HashSet<>();
+            record.fields().forEachEntry((name, json) -> {
+                String path = Condition.fullPath(name);
+                add(path, parse(json.asText()));
+                for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+                    objects.add(path.substring(0, dot));
+                }
+            });
+            objects.remove("headers");
+            objects.forEach(path -> add(path, JSON.createObjectNode()));
+            addUnlessObject("key", record.key(), objects);
+            addUnlessObject("value", record.value(), objects);
         }
     }
 
-    private void add(String path, Payload payload) {
-        if (!payload.isNull()) {
-            add(path, parse(payload.shown()));
-        }
-    }
-
-    private static JsonNode parse(String text) {
+    /** Returns the names of the fields of one record. Returns none if it cannot be read again. */
+    static List<String> namesIn(ReadRecord record, ApiClient api, SourceOptions source, ParseOption parse) {
+        Map<String, String> query = new HashMap<>(parse.parameters());
+        query.putAll(TopicPages.FORMATS);
+        query.putAll(Map.of(
+                "offset", "" + record.offset(), "limit", "1", "fields", "*", "isolation_level", source.isolation()));
         try {
-            return JSON.readTree(text);
-        } catch (JsonProcessingException e) {
-            return TextNode.valueOf(text);
+            String path = source.path() + "/partitions/" + record.partition() + "/records";
+            Page page = TopicPages.parse(api.bytes(ApiCall.get(path, query)));
+            return new RecordSample(page.records())
+                    .paths().stream().map(Condition::nameOf).toList();
+        } catch (CommandFailure hintsNeverFailACommand) {
+            return List.of();
+        }
+    }
+
+    private void addUnlessObject(String part, Payload payload, Set<String> objects) {
+        if (!payload.isNull() && !objects.contains(part)) {
+            add(part, TextNode.valueOf(payload.shown()));
+        }
+    }
+
+    private static JsonNode parse(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (JsonProcessingException nestedTooDeeply) {
+            return JSON.createObjectNode();
         }
     }
 
     private void add(String path, JsonNode value) {
-        if (path.length() > MAX_PATH_CHARS) {
-            return;
-        }
         if (value.isArray() && !value.isEmpty()) {
             value.forEach(element -> add(path, element));
-            return;
+        } else {
+            values.computeIfAbsent(path, _ -> new ArrayList<>()).add(value);
         }
-        values.computeIfAbsent(path, any -> new ArrayList<>()).add(value);
-        value.forEachEntry((name, inner) -> add(path + "." + name, inner));
     }
 
     List<ReadRecord> records() {
@@ -77,7 +102,7 @@ final class RecordSample {
                 && IntStream.range(1, times.length).allMatch(i -> times[i] <= times[i - 1]);
     }
 
-    /** Returns whether all values are JSON objects without a schema. The API then sees no other fields in them. */
+    /** Returns whether all values have fields and no schema. The API then sees no other fields in them. */
     boolean isPlainJson() {
         return records.stream().noneMatch(ReadRecord::isDecoded)
                 && valuesAt("value").stream().allMatch(JsonNode::isObject);

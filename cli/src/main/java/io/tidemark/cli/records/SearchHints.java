@@ -148,10 +148,10 @@ final class SearchHints {
     }
 
     private Optional<String> hiddenField(String part, String typed) {
-        return Optional.of(part + " means the whole " + part
-                        + " of a record. For the field with that name, write value." + typed)
-                .filter(any ->
-                        part.matches("key|value") && newest.sample().paths().contains("value." + part));
+        if (!part.equals("key") || !newest.sample().paths().contains("value.key")) {
+            return Optional.empty();
+        }
+        return Optional.of("key means the whole key of a record. For the field with that name, write value." + typed);
     }
 
     private Optional<String> otherField(Condition condition) {
@@ -217,6 +217,9 @@ final class SearchHints {
                     missing
                             + " Their values are neither JSON objects nor in a known format. --parse gives them fields, and --grep finds any text.");
         }
+        if (sample.paths().contains("value.lambda." + field.name())) {
+            return Optional.of(missing + " Did you mean lambda." + field.name() + "?");
+        }
         if (sample.paths().contains("value." + field.path())) {
             return Optional.of(missing + " Did you mean value." + field.path() + "?");
         }
@@ -225,7 +228,9 @@ final class SearchHints {
     }
 
     private Optional<String> textField(Wanted field) {
-        List<JsonNode> values = newest.sample().valuesAt(field.path()).stream()
+        boolean meansField =
+                field.path().equals("value") && newest.sample().paths().contains("value.value");
+        List<JsonNode> values = newest.sample().valuesAt(meansField ? "value.value" : field.path()).stream()
                 .filter(value -> !value.isNull() && !"".equals(value.textValue()))
                 .toList();
         JsonNode entry = field.allowed().path(0);

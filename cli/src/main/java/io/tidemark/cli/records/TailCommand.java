@@ -6,6 +6,7 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.client.page.ReadRecord;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,6 +44,9 @@ public final class TailCommand implements Runnable {
     TextFilter filter;
 
     @Mixin
+    ParseOption parse;
+
+    @Mixin
     RecordPrinter.FormatOption output;
 
     @Mixin
@@ -54,20 +58,24 @@ public final class TailCommand implements Runnable {
     @Override
     public void run() {
         filter.check();
+        parse.check();
         if (count < 0 || count > MAX_RECORDS) {
             throw new ParameterException(
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
         }
         ApiClient api = connection.connect();
-        List<PartitionTail> partitions = PartitionTail.of(api, source, filter);
         RecordPrinter printer = output.printer(spec, times);
-        List<ReadRecord> last = new LastRecords(api, source, filter, count).of(partitions);
+        Map<String, String> parameters = output.parameters(parse);
+        parameters.putAll(filter.parameters());
+        List<PartitionTail> partitions = PartitionTail.of(api, source, parameters);
+        List<ReadRecord> last = new LastRecords(api, source, parameters, count).of(partitions);
         printer.print(last);
         if (last.isEmpty() && count > 0) {
             filter.regexHint()
                     .ifPresent(hint -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(hint)));
         }
-        printer.warnOfUnseenFields(spec.commandLine().getErr());
+        printer.warnOfUnseenFields(
+                spec.commandLine().getErr(), record -> RecordSample.namesIn(record, api, source, parse));
         if (follow) {
             new PartitionMixer(partitions, records -> {
                         printer.print(records);

@@ -54,7 +54,7 @@ public final class SearchCases {
         shop    | key=k1                            | 1 3
         shop    | key!=k0                           | 1 3 ~ write value.key!=k0
         shop    | value.key=1                       | 4
-        shop    | value=town=Oslo                   | 3
+        shop    | value=in:town=Oslo                 | 3
         shop    | 'sum': 5                          | 0         | --grep='sum': 5
         shop    | key='k0' Oslo sum>5               | 2         | --key=k0 | --grep=Oslo | --where=sum>5
         shop    | Oslo sum>5                        | 2         | --grep=Oslo | --where=sum>5
@@ -179,8 +179,8 @@ public final class SearchCases {
         counts  | kg>1                              | 0
         paid    | city=Paris or ctiy=Oslo           | 2 ~ No recent record has the field ctiy. Did you mean city?
         paid    | a=1 or city=Paris or ctiy=Oslo    | 2 ~ field ctiy
-        paid    | value>80                          | write value.value>80
-        paid    | value!=90                         | 0 1 2 3 4 ~ write value.value!=90
+        paid    | value>80                          | 0
+        paid    | value!=90                         | 1 2 3 4
         paid    | value.value>80                    | 0
         paid    | city=Oslo or Bergen               | - ! write city=Oslo or city=Bergen
         paid    | city='Oslo or Bergen'             | -
@@ -199,6 +199,7 @@ public final class SearchCases {
         cases   | borough=Croydon or borough=CROYDON | 0 1
         cases   | borough=Brent                     | 2
         lines   | level=error                       | 1 2
+        lines   | request_id=r1                     | Did you mean lambda.request_id?
         lines   | status>=500 and path=/api/*       | 3
         lines   | url=/a?ids=1,2&sort=asc           | 1
         lines   | type=text/html; charset=utf-8     | 1
@@ -235,7 +236,7 @@ public final class SearchCases {
                 json("{'city':'Oslo','sum':5,'paid':true,'user':{'id':7}}"),
                 json("{'city':'New York','sum':12.5,'paid':false,'user':{'id':'7'}}"),
                 json("{'city':'Oslo','sum':20,'paid':null,'user':{'id':1234567890123456789}}"),
-                text("town=Oslo"),
+                text("in:town=Oslo"),
                 json("{'city':'a=b+c','paid':'true','user':{'id':1234567890123456788},'key':1}"));
         String row = "{'Origin State':'%s','price':'%s','b':'%s','zip':'%s','sent':'%s','Cost ($)':'%s','at':'%s',"
                 + "'note':'%s'}";

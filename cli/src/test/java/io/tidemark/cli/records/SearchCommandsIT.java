@@ -312,6 +312,19 @@ class SearchCommandsIT {
         assertThat(run(command, "banners", "--parse=nginx").status()).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"read banners", "read banners --offset=0", "tail banners"})
+    void fieldsOfLinesAreColumns(String command) {
+        String[] words = (command + " --fields=ms,key --format=csv").split(" ", -1);
+        CommandResult result = run(Stream.concat(Stream.of(words), Stream.of("--parse=<_> took <ms> ms"))
+                .toArray(String[]::new));
+
+        assertThat(result.out().lines().skip(1))
+                .satisfiesExactly(
+                        banner -> assertThat(banner).endsWith(",,k0"),
+                        took -> assertThat(took).endsWith(",5,k1"));
+    }
+
     @Test
     void parseReachesGroupsAndSums() {
         assertThat(run("stats", "banners", "--parse=<at> took <ms> ms", "--group-by=at", "--sum=ms", "--format=csv")

@@ -142,10 +142,10 @@ class StatsCommandIT {
     }
 
     @Test
-    void sumOfTheWholeValueNamesTheFieldValue() {
-        create("cells", "{'value':1}");
+    void sumOfValueTakesTheFieldOfThatNameOrElseTheWholeValue() {
+        create("cells", "{'value':1}", "20");
 
-        assertThat(stats("cells --sum value").err()).contains("write value.value");
+        assertThat(stats("cells --sum value").out()).contains("21");
     }
 
     @Test

@@ -123,10 +123,10 @@ final class TailCommandIT {
         source.topic = write(2, List.of(new Written(0, 0, "old")));
         ApiClient api = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + SERVER.url())
                 .connect();
-        List<PartitionTail> partitions = PartitionTail.of(api, source, new TextFilter());
+        List<PartitionTail> partitions = PartitionTail.of(api, source, Map.of());
         CLIENT.topic(source.topic).write(NewRecord.of("new").partition(1));
 
-        assertThat(new LastRecords(api, source, new TextFilter(), 10).of(partitions))
+        assertThat(new LastRecords(api, source, Map.of(), 10).of(partitions))
                 .map(record -> record.value().shown())
                 .containsExactly("old", "new");
         assertThat(partitions).allMatch(each -> each.next(Duration.ZERO).isEmpty());

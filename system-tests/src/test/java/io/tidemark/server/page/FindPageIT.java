@@ -231,7 +231,7 @@ class FindPageIT extends PageWithLogins {
         open(ADMIN, "topics/shop?order=time");
         assertThat(user.texts(".records th"))
                 .endsWith("Key", "Plain value", "city", "sum", "paid", "user.id", "value.key");
-        assertThat(user.texts(".records .value")).containsExactly("city=Oslo");
+        assertThat(user.texts(".records .value")).containsExactly("in:town=Oslo");
         user.looksAt("columns");
 
         user.fill("Search", "sum>5 \"456789\"");
@@ -355,6 +355,8 @@ class FindPageIT extends PageWithLogins {
         browser.run("(e => { e.value = 'time'; e.dispatchEvent(new Event('change')); })"
                 + "(document.querySelector('select[aria-label=Order]'))");
         seesOffsets("0 2");
+        user.fill("Search", "town=Oslo");
+        user.sees(".conditions", "Records with town=Oslo");
         user.click("Search for this as text");
         seesOffsets("3");
 
@@ -528,7 +530,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @ParameterizedTest
-    @CsvSource({"1366, paid", "700, paid?search=amount%3E750", "375, paid?search=amount%3E750", "375, nothing"})
+    @CsvSource({"1366, paid", "700, paid?search=amount%3E1500", "375, paid?search=amount%3E1500", "375, nothing"})
     void tabsStayInPlaceWhileThePageLoads(int width, String view) {
         open(ADMIN, "schemas");
         browser.resize(width, 860);

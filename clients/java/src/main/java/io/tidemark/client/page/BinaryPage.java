@@ -16,6 +16,7 @@ public final class BinaryPage {
     private static final int LOG_APPEND_TIME = 1;
     private static final int ABORTED = 2;
     private static final int TOO_LARGE = 4;
+    private static final int HAS_FIELDS = 8;
     private static final Set<String> SCHEMA_HEADERS = Set.of("__key_schema_id", "__value_schema_id");
 
     private static final ObjectNode OF_ABORTED = Page.JSON.createObjectNode().put("aborted", true);
@@ -58,22 +59,22 @@ public final class BinaryPage {
         }
     }
 
-    private ReadRecord record() {
+    private ReadRecord record() throws IOException {
         int partition = rest.getInt();
         long offset = rest.getLong();
         long timestampMs = rest.getLong();
         int flags = rest.get();
         hasTooLarge |= (flags & TOO_LARGE) != 0;
         String type = (flags & LOG_APPEND_TIME) != 0 ? "LogAppendTime" : "CreateTime";
-        return new ReadRecord(
-                partition,
-                offset,
-                timestampMs,
-                type,
-                payload(),
-                payload(),
-                headers(),
-                (flags & ABORTED) != 0 ? OF_ABORTED : ReadRecord.NO_OTHERS);
+        return new ReadRecord(partition, offset, timestampMs, type, payload(), payload(), headers(), others(flags));
+    }
+
+    private ObjectNode others(int flags) throws IOException {
+        ObjectNode flagged = (flags & ABORTED) != 0 ? OF_ABORTED : ReadRecord.NO_OTHERS;
+        if ((flags & HAS_FIELDS) == 0) {
+            return flagged;
+        }
+        return flagged.deepCopy().set("fields", Page.JSON.readTree(text(rest.getInt())));
     }
 
     private Payload payload() {

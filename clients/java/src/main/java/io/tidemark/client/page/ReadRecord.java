@@ -149,6 +149,11 @@ public record ReadRecord(
                         .toList();
     }
 
+    /** Returns the JSON of each field that the read has asked for and the record has, as strings by name. */
+    public JsonNode fields() {
+        return others.path("fields");
+    }
+
     public boolean isDecoded() {
         return key.decoded().isPresent() || value.decoded().isPresent();
     }
