@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Exports the logs that check.py expects. The environment configures the SDK. */
+/** Exports the logs that sdk_exports.py expects. The environment configures the SDK. */
 public final class SendLogs {
     private SendLogs() {}
 

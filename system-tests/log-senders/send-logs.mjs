@@ -1,4 +1,4 @@
-// Exports the logs that check.py expects. The environment configures the SDK.
+// Exports the logs that sdk_exports.py expects. The environment configures the SDK.
 import { DiagConsoleLogger, DiagLogLevel, ROOT_CONTEXT, SeverityNumber, diag, trace } from "@opentelemetry/api";
 import { OTLPLogExporter as JsonExporter } from "@opentelemetry/exporter-logs-otlp-http";
 import { OTLPLogExporter as ProtobufExporter } from "@opentelemetry/exporter-logs-otlp-proto";

@@ -1,6 +1,6 @@
 """Lets each SDK export its logs with the variables of docs/logs.md, and compares the stored records.
 
-usage: check.py URL SDK_FOLDER
+usage: sdk_exports.py URL SDK_FOLDER
 """
 
 import json
