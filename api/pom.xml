@@ -82,6 +82,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>io/tidemark/api/TestDependencies*.class</include>
                 <include>io/tidemark/api/suite/*.class</include>
               </includes>
             </configuration>
