@@ -17,6 +17,8 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsStores;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -77,33 +79,47 @@ final class AdoptBucketCommand implements Callable<Integer> {
         try (ItemAndObjectStores stores = ItemAndObjectStores.openForMigration(location, environment)) {
             LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
             stores.checkLayout(environment);
-            boolean isOwnerUnknown = log.ownership().mayHaveUnknownOwner();
-            Optional<String> owner =
-                    isOwnerUnknown ? sourceOf(text.table()) : log.ownership().otherOwnerName();
-            try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
-                Optional<ItemStore> named = Optional.ofNullable(old).map(AwsStores::items);
-                Optional<String> itsBucket = named.flatMap(table -> otherBucket(table, stores));
-                Optional<ItemStore> replaced = itsBucket.isEmpty() ? named.filter(log::replaces) : Optional.empty();
-                if (!log.ownership().isOwner()) {
-                    requireObjects(log, stores, text, replaced);
-                    if (isOwnerUnknown && replaced.isEmpty() && itsBucket.isEmpty() && !force) {
-                        throw unknownOwner();
-                    }
-                    confirm(log, stores, text.table(), replaced);
-                }
-                if (adopt(log, replaced)) {
-                    out.println("The table " + owner.orElseThrow() + " is retired.");
-                } else if (itsBucket.isPresent()) {
-                    out.println("The table " + owner.orElseThrow() + " uses the bucket " + itsBucket.orElseThrow()
-                            + ", so it stays in service.");
-                } else if (isOwnerUnknown) {
-                    out.println("No table was retired, because the bucket did not name one.");
-                }
+            if (log.ownership().isOwner()) {
+                adopt(log, Optional.empty());
+            } else {
+                takeOver(log, stores, text, environment);
             }
             out.println("The bucket now belongs to the table " + text.table() + ".");
             return ExitCode.OK;
         } catch (StartupException | RuntimeException e) {
             return fail(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+        }
+    }
+
+    private void takeOver(LogSwitch log, ItemAndObjectStores stores, RestoreText text, RuntimeEnvironment environment)
+            throws StartupException {
+        boolean isOwnerUnknown = log.ownership().mayHaveUnknownOwner();
+        Optional<String> owner =
+                isOwnerUnknown ? sourceOf(text.table()) : log.ownership().otherOwnerName();
+        try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
+            Optional<ItemStore> named = Optional.ofNullable(old).map(AwsStores::items);
+            Optional<String> itsBucket = named.flatMap(table -> otherBucket(table, stores));
+            Optional<ItemStore> replaced = itsBucket.isEmpty() ? named.filter(log::replaces) : Optional.empty();
+            requireObjects(log, stores, text, replaced);
+            if (isOwnerUnknown && replaced.isEmpty() && itsBucket.isEmpty() && !force) {
+                throw unknownOwner();
+            }
+            ErasurePlanText erasures = new ErasurePlanText(log.planErasures(replaced));
+            PrintWriter out = text.out();
+            out.println(erasures.count());
+            out.flush();
+            confirm(log, stores, text.table(), replaced, erasures.risk());
+            adopt(log, replaced)
+                    .flatMap(outcome -> new ErasurePlanText(outcome.erasures()).risk())
+                    .ifPresent(out::println);
+            if (replaced.isPresent()) {
+                out.println("The table " + owner.orElseThrow() + " is retired.");
+            } else if (itsBucket.isPresent()) {
+                out.println("The table " + owner.orElseThrow() + " uses the bucket " + itsBucket.orElseThrow()
+                        + ", so it stays in service.");
+            } else if (isOwnerUnknown) {
+                out.println("No table was retired, because the bucket did not name one.");
+            }
         }
     }
 
@@ -133,25 +149,32 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
-    /** A script may go on only where it is known that no table with another bucket is harmed. */
-    private void confirm(LogSwitch log, ItemAndObjectStores stores, String table, Optional<ItemStore> old) {
+    /** A script needs {@code --yes} if a table with another bucket may be harmed, or if erased records may return. */
+    private void confirm(
+            LogSwitch log,
+            ItemAndObjectStores stores,
+            String table,
+            Optional<ItemStore> old,
+            Optional<String> erasureRisk) {
         String question = "Switch to the table " + table + ", and drop what it lacks?";
-        String risk = old.flatMap(ItemStore::tableName)
+        String effect = old.flatMap(ItemStore::tableName)
                 .map(name -> "The table " + name + " will refuse all requests. ")
                 .orElse("");
-        Optional<String> left = otherBucket(stores.items(), stores)
-                .filter(any -> log.ownership().readAllMarks().stream()
-                        .anyMatch(mark -> mark.tableName().equals(table)));
-        if (left.isPresent()) {
-            confirmation.requireConsent(
-                    risk + table + " uses the bucket " + left.get() + ", and would lose it.", question);
+        List<String> risks = new ArrayList<>();
+        Optional<String> ownBucket = otherBucket(stores.items(), stores);
+        boolean hasOwnedThisBucket = log.ownership().readAllMarks().stream()
+                .anyMatch(mark -> mark.tableName().equals(table));
+        if (ownBucket.isPresent() && hasOwnedThisBucket) {
+            risks.add(table + " uses the bucket " + ownBucket.get() + ", and would lose it.");
         } else if (old.isPresent() && TableIdItem.readBucket(old.get()).isEmpty()) {
-            confirmation.requireConsent(
-                    risk + "This bucket may be only a copy of its bucket. That is unknown until maintenance of this"
-                            + " release has run there.",
-                    question);
+            risks.add("This bucket may be only a copy of its bucket. That is unknown until maintenance of this release"
+                    + " has run there.");
+        }
+        erasureRisk.ifPresent(risks::add);
+        if (risks.isEmpty()) {
+            confirmation.require(() -> effect + question);
         } else {
-            confirmation.require(() -> risk + question);
+            confirmation.requireConsent(effect + String.join(" ", risks), question);
         }
     }
 
@@ -183,7 +206,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean adopt(LogSwitch log, Optional<ItemStore> old) {
+    private static Optional<LogSwitch.Outcome> adopt(LogSwitch log, Optional<ItemStore> old) {
         try {
             return log.adopt(old);
         } catch (RuntimeException e) {

@@ -6,21 +6,17 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.storage.StorageOptions;
-import io.tidemark.ops.repair.LogSwitch;
 import io.tidemark.ops.repair.TableRestore;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
-import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
-import io.tidemark.store.embedded.DirectoryRestore;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,63 +150,15 @@ final class RestoreCommand implements Callable<Integer> {
         }
         ItemAndObjectStores.checkExists(new StorageBackend.Directory(from));
         Path data = directory.path();
-        String absence = Files.notExists(data) ? "The directory " + data + " did not exist. " : "";
-        confirmation.require(() -> absence + "Replace the data in " + data + " with " + from + "?");
-        PrintWriter out = spec.commandLine().getOut();
         try {
             require(
                     Files.notExists(data) || !Files.isSameFile(from, data),
                     "--from must be another directory than --data");
-            List<String> effects = new ArrayList<>();
-            Optional<Path> replaced = DirectoryRestore.run(
-                    data, from, environment.clock(), (copy, old) -> effects.addAll(describe(prepare(copy, old))));
-            out.println(absence + "Restored " + data + " from " + from + ".");
-            effects.forEach(out::println);
-            replaced.ifPresent(old -> out.println("The earlier data is in " + old
-                    + ". No erasure reaches it, so delete it when you are sure. To go back:\n  "
-                    + RestoreText.shell(
-                            List.of("tidemark", "restore", "--data", data.toString(), "--from", old.toString()))));
+            new DirectoryRestoreRun(data, from, spec.commandLine().getOut(), environment).run(confirmation);
         } catch (ParameterException | CommandFailure e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             throw new CommandFailure("not restored: " + (e instanceof IOException ? e : e.getMessage()));
-        }
-    }
-
-    private static List<String> describe(LogSwitch.Outcome outcome) {
-        String topics = outcome.droppedTopics().isEmpty()
-                ? ""
-                : "\nDropped these topics, with their tables: " + String.join(", ", outcome.droppedTopics()) + ".";
-        return List.of(
-                outcome.dropped()
-                        .map(count -> "Dropped " + RepairText.count(count, "record")
-                                + " that the earlier data still had and the backup lacks, counted by offsets." + topics)
-                        .orElse(
-                                "The earlier data is missing, damaged or older than the backup, so the dropped records cannot be counted."),
-                "Users, passwords and ACLs are those of the " + (outcome.hasOldUsers() ? "earlier data." : "backup."),
-                outcome.jumpedPartitions() == 0
-                        ? "No offsets have jumped: each partition goes on at or just above its old end."
-                        : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
-                                + " whose old end is unknown.",
-                "Repeat each erasure that you have made since the backup, because the erased records are back.",
-                RestoreText.PRODUCERS + " Then go through docs/backup-and-restore.md#after-the-switch.");
-    }
-
-    private LogSwitch.Outcome prepare(Path copy, Optional<ItemStore> old) {
-        try (ItemAndObjectStores stores = ItemAndObjectStores.open(new StorageBackend.Directory(copy), environment)) {
-            LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
-            if (log.lacksObjects()) {
-                throw new CommandFailure(
-                        "not restored: the backup lacks objects. Run `tidemark repair --data` on a copy of it.");
-            }
-            LogSwitch.Outcome outcome = log.follow(old);
-            if (outcome.replacesAnotherLog()) {
-                confirmation.requireConsent(
-                        "The backup is of another log: it shares no topic with the directory.", "Go on?");
-            }
-            return outcome;
-        } catch (StartupException e) {
-            throw new CommandFailure("not restored: the copy of the backup cannot be opened: " + e.getMessage());
         }
     }
 

@@ -45,8 +45,8 @@ class AdoptBucketCommandIT {
         assertThat(adopt("--force"))
                 .isEqualTo(new CommandResult(
                         0,
-                        "The table " + live.table() + " is retired.\nThe bucket now belongs to the table "
-                                + other.table() + ".\n",
+                        "The restore repeats 0 erasures made after the backup.\nThe table " + live.table()
+                                + " is retired.\nThe bucket now belongs to the table " + other.table() + ".\n",
                         ""));
         assertThat(maintain(other)).isEmpty();
         assertThat(maintain(live)).contains("belongs to the table " + other.table());

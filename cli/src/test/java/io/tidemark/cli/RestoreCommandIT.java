@@ -7,6 +7,7 @@ import io.tidemark.TestProcess;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenancePause;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.StoreLayout;
@@ -101,6 +102,8 @@ class RestoreCommandIT {
             env.passes(Duration.ofHours(25));
             assertThat(env.runDue(StoreInterceptor.NONE).failed()).isEmpty();
         }
+        // The commands use the real clock. By that of the test, each backup would be months old.
+        new LastMaintenanceRun(stores.items()).replace(Instant.now());
     }
 
     private void write(Topic topic, int partition) {
@@ -600,6 +603,28 @@ class RestoreCommandIT {
         assertThat(run("audit", live.table()).err()).contains("is retired");
     }
 
+    @Test
+    void cutoverRepeatsAnErasureOfTheOldTable() throws StartupException {
+        writeToBothPartitions();
+        try (LocalServer server = serverOn(live.table())) {
+            CommandResult.of("write", "orders", "secret", "--key=ann", "--url=" + server.url());
+            copyTable("restored", TIME);
+            CommandResult.of("erase", "orders", "--key=ann", "--yes", "--url=" + server.url());
+        }
+        String restored = new TableRestore(live.table(), "restored", TIME).newTable();
+
+        assertThat(run("adopt-bucket", restored, "--yes").out())
+                .startsWith("The restore repeats 1 erasure made after the backup: 1 in orders.");
+
+        try (LocalServer server = serverOn(restored)) {
+            assertThat(CommandResult.of("read", "orders", "--key=ann", "--url=" + server.url())
+                            .out())
+                    .hasLineCount(1)
+                    .doesNotContain("secret");
+        }
+        assertThat(run("audit", restored, "--deep").out()).contains("findings  none");
+    }
+
     private String copyBucket() {
         AwsSettings copy = AwsTestEndpoint.newStores();
         try (AwsStores target = AwsTestEndpoint.open(copy)) {
@@ -641,8 +666,10 @@ class RestoreCommandIT {
         }
         AwsTestEndpoint.deleteTable(live);
 
-        assertThat(run("adopt-bucket", restored).out())
-                .isEqualTo("The bucket now belongs to the table " + restored + ".\n");
+        assertThat(run("adopt-bucket", restored).err()).contains("its erasures are unknown", "--yes");
+        assertThat(run("adopt-bucket", restored, "--yes").out())
+                .endsWith("The bucket now belongs to the table " + restored + ".\n")
+                .doesNotContain("is retired");
         assertThat(run("audit", restored, "--deep").out()).contains("findings  none");
     }
 

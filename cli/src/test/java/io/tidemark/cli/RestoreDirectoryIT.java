@@ -96,8 +96,8 @@ class RestoreDirectoryIT {
     @Test
     void kafkasConsumerCrossesTwoJumpsInARowAndCountsLeaveThemOut() throws Exception {
         Path second = root.resolve("second");
-        assertThat(restore(root.resolve("first"), backup()).err()).isEmpty();
-        assertThat(restore(second, root.resolve("first")).err()).isEmpty();
+        assertThat(restore(root.resolve("first"), backup(), "--yes").err()).isEmpty();
+        assertThat(restore(second, root.resolve("first"), "--yes").err()).isEmpty();
 
         try (LocalServer server = start(second);
                 KafkaConsumer<String, String> consumer = consumer(server)) {
@@ -218,6 +218,38 @@ class RestoreDirectoryIT {
     }
 
     @Test
+    void customerThatWasErasedAfterTheBackupIsGoneFromTheTopicAndItsDeadLetters() throws Exception {
+        Path saved = root.resolve("saved");
+        try (LocalServer server = start(data())) {
+            run(server, "write", "orders", "secret", "--key=ann");
+            run(server, "write", "dlq.packers", "secret", "--key=ann", "--header=__dlq.errors.topic=orders");
+        }
+        CommandResult.of("copy", "--data=" + data(), "--to-data=" + saved);
+        try (LocalServer server = start(data())) {
+            run(server, "erase", "orders", "--key=ann", "--yes");
+        }
+
+        CommandResult restored = restore(data(), saved);
+
+        assertThat(restored.out())
+                .startsWith("The restore repeats 2 erasures made after the backup: 1 in dlq.packers, 1 in orders.")
+                .doesNotContain("erase those keys again");
+        try (LocalServer server = start(data())) {
+            run(server, "write", "orders", "welcome back", "--key=ann");
+            assertThat(run(server, "read", "orders", "--key=ann"))
+                    .contains("welcome back")
+                    .doesNotContain("secret");
+            assertThat(run(server, "read", "dlq.packers")).doesNotContain("secret");
+        }
+        assertThat(CommandResult.of("audit", "--data=" + data(), "--deep").out())
+                .contains("findings  none");
+        // A copy takes the records of the erasures along.
+        Path moved = root.resolve("moved");
+        CommandResult.of("copy", "--data=" + data(), "--to-data=" + moved, "--yes");
+        assertThat(restore(moved, saved).out()).contains("repeats 2 erasures", "Restored");
+    }
+
+    @Test
     void loadOfAFileThatHasGrownSinceTheBackupWritesTheDroppedLinesAgain() throws Exception {
         Path file = root.resolve("lines.jsonl");
         Path saved = root.resolve("saved");
@@ -291,8 +323,7 @@ class RestoreDirectoryIT {
         String out = restore(data(), backup()).out();
 
         assertThat(out)
-                .contains(
-                        "Repeat each erasure", "idempotent", "#after-the-switch", "ACLs are those of the earlier data")
+                .contains("repeats 0 erasures", "idempotent", "#after-the-switch", "ACLs are those of the earlier data")
                 .doesNotContain("with their tables");
         String command = "  tidemark restore ";
         String back = out.substring(out.indexOf(command) + command.length()).strip();
@@ -348,8 +379,12 @@ class RestoreDirectoryIT {
     }
 
     @Test
-    void restoreOfALostDirectorySaysThatItCannotCount() {
-        assertThat(restore(root.resolve("lost"), backup()).out())
+    void restoreOfALostDirectoryAsksAndSaysThatItCannotCount() {
+        assertThat(restore(root.resolve("lost"), backup()).err())
+                .contains("its erasures are unknown", "A script needs --yes");
+        assertThat(root.resolve("lost")).doesNotExist();
+
+        assertThat(restore(root.resolve("lost"), backup(), "--yes").out())
                 .contains("cannot be counted", "ACLs are those of the backup", "have jumped in 2 partitions")
                 .contains(root.resolve("lost") + " did not exist");
         assertThat(restore(root.resolve("lost"), backup()).out()).doesNotContain("did not exist");
@@ -390,8 +425,11 @@ class RestoreDirectoryIT {
         assertThat(data().toFile().list()).noneMatch(name -> name.startsWith("re"));
     }
 
-    private static CommandResult restore(Path directory, Path from) {
-        return CommandResult.of("restore", "--data=" + directory, "--from=" + from);
+    private static CommandResult restore(Path directory, Path from, String... options) {
+        return CommandResult.of(
+                "restore",
+                Stream.concat(Stream.of("--data=" + directory, "--from=" + from), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private static LocalServer start(Path directory) throws StartupException {

@@ -2,6 +2,7 @@ package io.tidemark.lake;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.Sha256;
+import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.StoredTable;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +29,7 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.io.CloseableIterable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the {@link RowRemoval}s of a table.
@@ -90,6 +93,13 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
                 .anyMatch(newest -> newest.sequenceNumber() < request.snapshot());
     }
 
+    /**
+     * What one pass over some data files has changed. It is not committed yet.
+     *
+     * @param cursor the position of the last file that it has read
+     */
+    private record Pass(List<DataFile> removed, List<DataFile> written, String cursor) {}
+
     /** Moves the requests that are furthest, so that new ones cannot hold them up. Returns false if none can move. */
     private boolean advance(TableMetadata metadata, List<RowRemoval> open) {
         if (open.isEmpty()) {
@@ -97,90 +107,121 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         }
         CopyPosition position = table.position();
         TreeMap<String, DataFile> files = new TreeMap<>();
-        IcebergTable.liveFiles(metadata, table.operations().io()).forEach(file -> files.put(placeOf(file), file));
+        IcebergTable.liveFiles(metadata, table.operations().io()).forEach(file -> files.put(positionOf(file), file));
         String last = files.isEmpty() ? "0" : files.lastKey();
-        // Only the gap of a restore has no key, and no more rows come from there.
-        Predicate<RowRemoval> isCopied = request -> !hasTopic
-                || request.keyHash().isEmpty()
-                || IntStream.range(0, request.ends().size())
-                        .allMatch(i -> position.nextOffset(i) >= request.ends().get(i));
         Optional<String> start = open.stream()
-                .filter(request -> request.cursor().compareTo(last) < 0 || isCopied.test(request))
+                .filter(request -> request.cursor().compareTo(last) < 0 || hasAllRows(position, request))
                 .map(RowRemoval::cursor)
                 .max(Comparator.naturalOrder());
         if (start.isEmpty()) {
             return false;
         }
-        Map<Bytes, List<RowRemoval>> byHash = open.stream().collect(Collectors.groupingBy(RowRemoval::keyHash));
-        List<DataFile> removed = new ArrayList<>();
-        List<DataFile> written = new ArrayList<>();
-        Schema schema = metadata.schema();
-        // Headers can be most of a file, so only a request with an origin reads them.
-        Schema searched = open.stream().allMatch(request -> request.onlyFrom().isEmpty())
-                ? schema.select(COLUMNS)
-                : schema.select(
-                        Stream.concat(COLUMNS.stream(), Stream.of(HEADERS)).toList());
-        Instant now = run.clock().instant();
-        String cursor = last;
-        long bytes = 0;
-        for (DataFile file : files.tailMap(start.get(), false).values()) {
-            if (!FileRewriter.canRead(file) || !FileRewriter.canRewrite(table, metadata)) {
-                throw new TableException("Cannot remove rows. " + FOREIGN_FILES);
-            }
-            if (hasRows(file, searched, byHash)) {
-                removed.add(file);
-                Predicate<StructLike> stays = matcher(schema, byHash).negate();
-                FileRewriter.write(table, schema, List.of(file), now, stays, () -> true)
-                        .ifPresent(written::add);
-            }
-            bytes += file.fileSizeInBytes();
-            if (bytes >= run.limits().bytesPerCommit() || !run.hasTime().getAsBoolean()) {
-                cursor = placeOf(file);
-                break;
-            }
-        }
-        boolean isAtEnd = cursor.equals(last);
-        // Also without a hit, an older snapshot can have the rows. This commit makes the sweep forget these snapshots.
-        if (metadata.currentSnapshot() != null && (isAtEnd || !removed.isEmpty())) {
-            table.expire(metadata.currentSnapshot().snapshotId(), removed, written);
-        }
-        Snapshot clean = table.metadata().currentSnapshot();
+        Pass pass = rewrite(metadata, files.tailMap(start.get(), false).values(), last, open);
+        boolean isAtEnd = pass.cursor().equals(last);
+        long snapshot = commit(metadata, pass, isAtEnd);
         for (RowRemoval request : open) {
             if (request.cursor().equals(start.get())) {
-                String reached = isAtEnd && isCopied.test(request) ? RowRemoval.DONE : cursor;
-                save(request.at(reached, clean == null ? 0 : clean.sequenceNumber()));
+                boolean isDone = isAtEnd && hasAllRows(position, request);
+                save(request.at(isDone ? RowRemoval.DONE : pass.cursor(), snapshot));
             }
         }
         return true;
     }
 
-    private static String placeOf(DataFile file) {
+    /** Returns whether the table will get no more rows that a request removes. */
+    private boolean hasAllRows(CopyPosition position, RowRemoval request) {
+        // A request without a key is for the gap of a restore, which has no records to copy.
+        return !hasTopic
+                || request.keyHash().isEmpty()
+                || IntStream.range(0, request.ends().size())
+                        .allMatch(i -> position.nextOffset(i) >= request.ends().get(i));
+    }
+
+    /** Writes the files again that have rows of these requests, until the bytes of a commit or the time are used up. */
+    private Pass rewrite(TableMetadata metadata, Collection<DataFile> files, String last, List<RowRemoval> requests) {
+        Schema schema = metadata.schema();
+        Schema searched = searchedColumns(schema, requests);
+        Predicate<StructLike> isFound = matcher(searched, requests);
+        Predicate<StructLike> stays = matcher(schema, requests).negate();
+        List<DataFile> removed = new ArrayList<>();
+        List<DataFile> written = new ArrayList<>();
+        Instant now = run.clock().instant();
+        long bytes = 0;
+        for (DataFile file : files) {
+            if (!FileRewriter.canRead(file) || !FileRewriter.canRewrite(table, metadata)) {
+                throw new TableException("Cannot remove rows. " + FOREIGN_FILES);
+            }
+            if (hasRows(file, searched, isFound)) {
+                removed.add(file);
+                FileRewriter.write(table, schema, List.of(file), now, stays, () -> true)
+                        .ifPresent(written::add);
+            }
+            bytes += file.fileSizeInBytes();
+            if (bytes >= run.limits().bytesPerCommit() || !run.hasTime().getAsBoolean()) {
+                return new Pass(removed, written, positionOf(file));
+            }
+        }
+        return new Pass(removed, written, last);
+    }
+
+    /** Headers can be most of a file, so they are read only if a request has an origin. */
+    private static Schema searchedColumns(Schema schema, List<RowRemoval> requests) {
+        List<String> columns = new ArrayList<>(COLUMNS);
+        if (requests.stream().anyMatch(request -> request.onlyFrom().isPresent())) {
+            columns.add(HEADERS);
+        }
+        return schema.select(columns);
+    }
+
+    /** Returns the sequence number of the first snapshot without the rows that the pass has removed. */
+    private long commit(TableMetadata metadata, Pass pass, boolean isAtEnd) {
+        // An older snapshot can have the rows even if no file has them now. The commit lets such snapshots expire.
+        if (metadata.currentSnapshot() != null && (isAtEnd || !pass.removed().isEmpty())) {
+            table.expire(metadata.currentSnapshot().snapshotId(), pass.removed(), pass.written());
+        }
+        Snapshot clean = table.metadata().currentSnapshot();
+        return clean == null ? 0 : clean.sequenceNumber();
+    }
+
+    /** Returns a string that sorts the data files in the order of their commits. */
+    private static String positionOf(DataFile file) {
         return String.format(Locale.ROOT, "%020d/%s", file.fileSequenceNumber(), file.location());
     }
 
-    private boolean hasRows(DataFile file, Schema schema, Map<Bytes, List<RowRemoval>> byHash) {
+    private boolean hasRows(DataFile file, Schema schema, Predicate<StructLike> isWanted) {
         try (CloseableIterable<StructLike> rows = table.read(file, schema)) {
-            return CloseableIterable.filter(rows, matcher(schema, byHash))
-                    .iterator()
-                    .hasNext();
+            return CloseableIterable.filter(rows, isWanted).iterator().hasNext();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Predicate<StructLike> matcher(Schema schema, Map<Bytes, List<RowRemoval>> byHash) {
+    private Predicate<StructLike> matcher(Schema schema, List<RowRemoval> requests) {
+        Map<Bytes, List<RowRemoval>> byHash = requests.stream().collect(Collectors.groupingBy(RowRemoval::keyHash));
+        boolean hasSalted = requests.stream().anyMatch(RowRemoval::isSalted);
         int[] at = COLUMNS.stream()
                 .mapToInt(name -> TableSchema.positionOf(name, schema))
                 .toArray();
         return row -> {
             ByteBuffer key = row.get(at[2], ByteBuffer.class);
-            return Stream.of(Bytes.EMPTY, key == null ? Bytes.EMPTY : Sha256.of(key.duplicate()))
+            return hashesOf(key, hasSalted)
                     .flatMap(hash -> byHash.getOrDefault(hash, List.of()).stream())
                     .anyMatch(each -> each.covers(row.get(at[0], Integer.class), row.get(at[1], Long.class))
                             && each.onlyFrom()
                                     .map(name -> name.equals(originOf(row, schema)))
                                     .orElse(true));
         };
+    }
+
+    /** Returns each {@link RowRemoval#keyHash} by which a request can name a row with this key. */
+    private Stream<Bytes> hashesOf(@Nullable ByteBuffer key, boolean withSalted) {
+        if (key == null) {
+            return Stream.of(Bytes.EMPTY);
+        }
+        Bytes hash = Sha256.of(key.duplicate());
+        return withSalted
+                ? Stream.of(Bytes.EMPTY, hash, ErasureRecord.salted(stored.topicId(), hash))
+                : Stream.of(Bytes.EMPTY, hash);
     }
 
     private String originOf(StructLike row, Schema schema) {

@@ -18,6 +18,8 @@ import java.util.stream.IntStream;
  * Its sort key follows from the rows, so a repeated or late request replaces no other.
  *
  * @param keyHash the SHA-256 of the key whose rows go. If it has no bytes, the rows of all keys go.
+ * @param isSalted whether that hash is {@linkplain ErasureRecord#salted salted}, because a restore has made the
+ *     request. Release 0.12.0 would match no row, so the sort key of such a request is outside its range.
  * @param origin the topic whose dead letters go. Without it, or with an empty name, all rows go. A row that is no letter
  *     comes from the table's own topic.
  * @param from the first offset that goes
@@ -28,6 +30,7 @@ import java.util.stream.IntStream;
 public record RowRemoval(
         TopicId topic,
         Bytes keyHash,
+        boolean isSalted,
         Optional<String> origin,
         long from,
         List<Long> ends,
@@ -38,10 +41,14 @@ public record RowRemoval(
 
     /** Returns the request for the rows of one partition from {@code from} to before {@code end}. */
     public static RowRemoval of(PartitionId id, Bytes keyHash, long from, long end) {
-        List<Long> ends = IntStream.rangeClosed(0, id.partition())
-                .mapToObj(partition -> partition == id.partition() ? end : 0)
+        return new RowRemoval(id.topic(), keyHash, false, Optional.empty(), from, endsOf(id.partition(), end), "", 0);
+    }
+
+    /** Returns the ends of a request that removes rows of only one partition. */
+    public static List<Long> endsOf(int partition, long end) {
+        return IntStream.rangeClosed(0, partition)
+                .mapToObj(each -> each == partition ? end : 0)
                 .toList();
-        return new RowRemoval(id.topic(), keyHash, Optional.empty(), from, ends, "", 0);
     }
 
     public boolean covers(int partition, long offset) {
@@ -58,24 +65,25 @@ public record RowRemoval(
     }
 
     public RowRemoval at(String newCursor, long newSnapshot) {
-        return new RowRemoval(topic, keyHash, origin, from, ends, newCursor, newSnapshot);
+        return new RowRemoval(topic, keyHash, isSalted, origin, from, ends, newCursor, newSnapshot);
     }
 
     public ItemKey key() {
         String source = origin.map(name -> name + ":").orElse("");
         Bytes rows = Bytes.concat(List.of(keyHash, Bytes.utf8(source + from + ":" + TableItem.text(ends))));
         String id = HexFormat.of().formatHex(Sha256.of(rows.asByteBuffer()).toByteArray(), 0, 16);
-        return new ItemKey(TableItem.PARTITION_KEY, "#" + topic + "#" + id);
+        return new ItemKey(TableItem.PARTITION_KEY, "#" + topic + "#" + (isSalted ? "~" : "") + id);
     }
 
     public static ItemRangeQuery range(TopicId topic, int limit) {
-        return ItemRangeQuery.ascending(TableItem.PARTITION_KEY, "#" + topic + "#", "#" + topic + "#~", limit);
+        return ItemRangeQuery.ascending(TableItem.PARTITION_KEY, "#" + topic + "#", "#" + topic + "#~~", limit);
     }
 
     public Item encode() {
         ItemBuilder item = new ItemBuilder().set("hash", ItemValue.of(keyHash));
         origin.ifPresent(name -> item.set("origin", ItemValue.of(name)));
-        return item.set("from", ItemValue.of(from))
+        return item.setUnlessZero("salted", isSalted ? 1 : 0)
+                .set("from", ItemValue.of(from))
                 .set("ends", ItemValue.of(TableItem.text(ends)))
                 .set("cursor", ItemValue.of(cursor))
                 .set("snapshot", ItemValue.of(snapshot))
@@ -88,6 +96,13 @@ public record RowRemoval(
         List<Long> ends = TableItem.offsets(read.text("ends"));
         Optional<String> origin = item.attribute("origin").map(value -> read.text("origin"));
         return new RowRemoval(
-                topic, hash, origin, read.number("from"), ends, read.text("cursor"), read.number("snapshot"));
+                topic,
+                hash,
+                read.numberOrZero("salted") != 0,
+                origin,
+                read.number("from"),
+                ends,
+                read.text("cursor"),
+                read.number("snapshot"));
     }
 }

@@ -95,6 +95,10 @@ public record SubscriptionCursor(
     public record Attempts(
             int batchSize, int tries, int refusals, Instant notBefore, int deadInARow, String lastError) {
         public static final Attempts NONE = new Attempts(0, 0, 0, Instant.EPOCH, 0, "");
+
+        public Attempts withError(String error) {
+            return new Attempts(batchSize, tries, refusals, notBefore, deadInARow, error);
+        }
     }
 
     /**

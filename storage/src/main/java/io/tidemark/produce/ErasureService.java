@@ -7,6 +7,7 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.partition.PartitionErrorConverter;
@@ -21,12 +22,14 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.retry.ConflictRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,16 +52,40 @@ public record ErasureService(
     public record Status(int erasing, int tombstones, int failed, long oldestMs, Optional<List<Long>> offsets) {}
 
     /**
-     * Appends a tombstone, and stores an order for it. Returns its offset. After a failure the tombstone may be there without an
-     * order. It then erases nothing, and the next order for its key removes it.
+     * Appends a tombstone, and stores an erasure request and an {@link ErasureRecord} for it. Returns its offset. After
+     * a failure the tombstone may be there without a request. It then erases nothing, and the next request for its key
+     * removes it.
      */
     public ResultOrError<Long> erase(TopicPartition partition, Bytes key, RequestDeadline deadline) {
-        return PartitionErrorConverter.guard(
-                partition,
-                () -> partitions.findWritableNow(partition).then(found -> erase(found, partition, key, deadline)));
+        return inPartition(partition, found -> {
+            long erasedBefore =
+                    heads.read(found.id()).map(head -> head.offsets().erased()).orElse(0L);
+            // The record comes last. A backup that has it must also have the request, or nothing would erase the key.
+            return request(found, partition, key, deadline).map(offset -> {
+                TopicId topic = found.id().topic();
+                var scope = new ErasureRecord.InPartition(partition.partition(), offset + 1, erasedBefore);
+                new ErasureRecord(environment.clock().millis(), topic, ErasureRecord.hashOf(topic, key), scope)
+                        .store(heads.items());
+                return offset;
+            });
+        });
     }
 
-    private ResultOrError<Long> erase(
+    /**
+     * Works like {@link #erase} for a restore, which keeps the record of the first erasure. A record with the new
+     * offset would make a rollback erase what was written after that erasure.
+     */
+    public ResultOrError<Long> repeat(TopicPartition partition, Bytes key) {
+        return inPartition(partition, found -> request(found, partition, key, RequestDeadline.NONE));
+    }
+
+    private ResultOrError<Long> inPartition(
+            TopicPartition partition, Function<ResolvedPartition, ResultOrError<Long>> action) {
+        return PartitionErrorConverter.guard(
+                partition, () -> partitions.findWritableNow(partition).then(action));
+    }
+
+    private ResultOrError<Long> request(
             ResolvedPartition found, TopicPartition partition, Bytes key, RequestDeadline deadline) {
         if (ErasureOrders.read(heads.items(), found.id()).orders().size() >= ErasureOrders.MAX_ORDERS) {
             return full();

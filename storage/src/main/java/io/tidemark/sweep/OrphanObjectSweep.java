@@ -254,7 +254,8 @@ public final class OrphanObjectSweep {
          * Returns the callback to run after the sweep has read a partition. The callback counts the partitions.
          *
          * <p>A new sweep also restores missing entries of the maintenance queue. This method restores the entries for
-         * transactional ids at once. The callback restores the entry for each partition.
+         * transactional ids at once. The callback restores the entry for each partition. A new sweep also
+         * runs {@link ErasedDataExpiry}.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
@@ -263,6 +264,7 @@ public final class OrphanObjectSweep {
             MaintenanceQueueRepair repair = new MaintenanceQueueRepair(items, now);
             repair.readQueue();
             repair.restoreTransactions();
+            new ErasedDataExpiry(items, environment, now).run();
             return partition -> {
                 partitionsRead++;
                 repair.restorePartition(partition);

@@ -5,7 +5,6 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.common.Sha256;
 import io.tidemark.concurrent.ParallelTaskRunner;
-import io.tidemark.layout.RowRemoval;
 import io.tidemark.log.ReadableRange;
 import io.tidemark.log.ReadableRangeReader;
 import io.tidemark.table.TableStatus.State;
@@ -128,8 +127,7 @@ public final class TableAdmin {
         Optional<StoredTable> found = tableOf(name).filter(table -> !table.dropping());
         Bytes hash = Sha256.of(key.asByteBuffer());
         List<Long> own = found.flatMap(table -> live.filter(table::belongsTo)).isPresent() ? ends : List.of();
-        found.ifPresent(
-                table -> registry.request(new RowRemoval(table.topicId(), hash, Optional.of(origin), 0, own, "", 0)));
+        found.ifPresent(table -> registry.requestErasure(table.topicId(), hash, origin, own));
         return found;
     }
 

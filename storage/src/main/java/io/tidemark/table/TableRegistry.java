@@ -1,6 +1,8 @@
 package io.tidemark.table;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.common.Bytes;
+import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.layout.TableItem;
@@ -15,6 +17,7 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableProgress;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
@@ -122,6 +125,13 @@ public final class TableRegistry {
 
     public void request(RowRemoval removal) {
         items.put(removal.key(), removal.encode(), List.of(ItemFormatVersion.absentCondition()));
+    }
+
+    /** Requests the removal of a key's rows, and records that for a later restore. See {@link RowRemoval}. */
+    void requestErasure(TopicId topic, Bytes keyHash, String origin, List<Long> ends) {
+        request(new RowRemoval(topic, keyHash, false, Optional.of(origin), 0, ends, "", 0));
+        ErasureRecord.Scope rows = new ErasureRecord.InTable(origin, ends);
+        new ErasureRecord(clock.millis(), topic, ErasureRecord.salted(topic, keyHash), rows).store(items);
     }
 
     /** Call this before a table is created. It can copy records whose erasure has begun, and which found no table. */

@@ -18,6 +18,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
@@ -162,6 +163,25 @@ final class PartitionDeliveryWorkerTest {
 
         assertThat(env.progress(0).cursor().next()).isEqualTo(2);
         assertThat(env.deadLetters()).isEmpty();
+    }
+
+    @Test
+    void textOfTheErrorBeforeADeadLetterStaysUntilThePartitionHasAnErasure() {
+        env.subscribe();
+        env.failFor("bad");
+        env.append(0, "bad");
+        env.deliver();
+        env.passes(Duration.ofMinutes(15));
+        env.log.runDue(StoreInterceptor.NONE);
+        assertThat(env.progress(0).cursor().attempts().lastError()).isEqualTo("no such account");
+
+        TestEnvironment.value(env.process
+                .erasures()
+                .erase(new TopicPartition(DeliveryEnvironment.TOPIC, 0), Bytes.utf8("ann"), RequestDeadline.NONE));
+        env.log.passes(Duration.ofHours(25));
+        env.log.runDue(StoreInterceptor.NONE);
+
+        assertThat(env.progress(0).cursor().attempts().lastError()).contains("has expired");
     }
 
     @Test

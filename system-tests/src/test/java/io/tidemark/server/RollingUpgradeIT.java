@@ -66,6 +66,7 @@ final class RollingUpgradeIT {
                 for (ReleaseHost host : hosts) {
                     abandonJobs(host);
                     host.replaceWith(next);
+                    eraseAKey(host);
                     checker.awaitCopies(COPIES_PER_STEP, List.of(copier));
                     assertBothWork(first, second);
                 }
@@ -85,6 +86,7 @@ final class RollingUpgradeIT {
 
     private static void createQueueSubscriptionAndPrices(HttpApiClient api) {
         answer(() -> api.post("/topics", "{\"topic_name\":\"jobs\"}"));
+        answer(() -> api.post("/topics", "{\"topic_name\":\"people\"}"));
         answer(() -> api.post("/groups/packers/configs:alter", """
             {"data":[{"name":"share.record.lock.duration.ms","value":"10000"},
                      {"name":"share.delivery.count.limit","value":"10"}]}"""));
@@ -136,6 +138,12 @@ final class RollingUpgradeIT {
                 values -> values.size() <= KEYS);
 
         assertThat(left).isEqualTo(numbers(prices - KEYS, prices));
+    }
+
+    /** Today's release stores a record of the erasure, and the last release must run next to it. */
+    private static void eraseAKey(ReleaseHost host) {
+        answer(() -> host.api().post("/topics/people/keys:erase", """
+            {"partition_id":0,"key":{"type":"STRING","data":"ann"}}"""));
     }
 
     private static void maintain(ReleaseHost host, String... topics) {

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -34,7 +35,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code tidemark erase}: orders the erasure of a key in each partition that has it, and in its copies. */
+/** The command {@code tidemark erase}: erases a key from each partition that has it, and from its copies. */
 @Command(
         name = "erase",
         description = "erase the records of one key from a topic, its dead letters and its table",
@@ -47,8 +48,8 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class EraseCommand implements Callable<Integer> {
-    /** A letter whose writer has read the orders just before ours needs this long to arrive. */
-    private static final Duration LETTER_TIME = Duration.ofSeconds(2);
+    /** A dead letter whose writer has just missed our erasure request needs this long to arrive. */
+    private static final Duration DEAD_LETTER_TIME = Duration.ofSeconds(2);
 
     @Spec
     CommandSpec spec;
@@ -78,67 +79,29 @@ public final class EraseCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Bytes key = key();
         ApiClient api = connection.connect();
-        Map<String, String> configs = new HashMap<>();
-        try {
-            api.list(ApiCall.topicPath(topic) + "/configs")
-                    .forEach(config -> configs.put(
-                            config.path("name").asText(), config.path("value").asText()));
-        } catch (ApiRefusal e) {
-            throw !e.is("UNKNOWN_TOPIC_OR_PARTITION")
-                    ? e
-                    : new CommandFailure(e.getMessage() + e.hint()
-                            + " If it was deleted, its table and dead letters can still have the key."
-                            + " Then create an empty topic with that name, and repeat this command.");
-        }
-        boolean hasKeyIndex = Boolean.parseBoolean(configs.get(TopicConfig.KEY_INDEX));
         PrintWriter err = spec.commandLine().getErr();
-        KeyCounts found = new KeyCounts(api, topic, key, hasKeyIndex, err);
+        Map<String, String> configs = readConfigs(api);
+        KeyCounts found = new KeyCounts(api, topic, key, Boolean.parseBoolean(configs.get(TopicConfig.KEY_INDEX)), err);
         show(found, key);
-        listing.summarize(
-                "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
-        listing.summarize(
-                "Copies stay in your own backups and replicas. On AWS, the backup of DynamoDB keeps them 35 days longer,"
-                        + " and a bucket with versions for bucket_noncurrent_days.");
+        Map<Integer, Long> tombstones = findTombstones(found, key);
         Map<Integer, InPartition> open = new TreeMap<>(found.partitionsOf(key));
-        Map<Integer, Long> tombstones = new TreeMap<>();
-        open.forEach((partition, records) -> {
-            if (found.isErased(partition, records)) {
-                tombstones.put(partition, records.lastOffset());
-            }
-        });
         open.keySet().removeAll(tombstones.keySet());
-        if (!tombstones.isEmpty()) {
-            listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
-        }
+
         KeyCopies copies = new KeyCopies(api, topic, key, err, target -> commandFor(target, key));
         List<String> targets = new ArrayList<>();
-        KeyCopies.Outcome outcome = copies.walk(copy -> {
-            if (!copy.partitions().isEmpty()) {
-                targets.add("the key's dead letters in " + copy.name());
-            }
-            if (copy.hasTable()) {
-                targets.add(copies.rowsOf(copy) + " in the table of " + copy.name());
-            }
-        });
+        KeyCopies.Outcome outcome = copies.walk(copy -> targets.addAll(copies.describe(copy)));
         if (!open.isEmpty()) {
-            listing.summarize(
-                    "In each partition with the key, consumers and workers will get one record without a value.");
-            TopicLeftovers.filtersAgainstTombstones(topic, api).forEach(listing::summarize);
-            targets.add(0, count(open) + " of " + topic);
+            announceTombstones(api);
+            targets.addFirst(count(open) + " of " + topic);
         }
         if (!targets.isEmpty()) {
             confirmation.requireAlways(() -> "Erase " + String.join(", and ", targets) + "?");
-            open.keySet().forEach(partition -> tombstones.put(partition, writeTombstone(copies, partition)));
             if (!open.isEmpty()) {
-                listing.summarize(
-                        "Wrote a tombstone to each of these partitions: " + open.keySet()
-                                + ". Readers get the earlier values until maintenance removes them. \"tidemark topics describe\" shows the progress.");
-            }
-            if (!open.isEmpty() && outcome.hasLetterTopics()) {
-                Thread.sleep(LETTER_TIME.toMillis());
+                tombstones.putAll(writeTombstones(copies, open.keySet(), outcome.hasDeadLetterTopics()));
             }
             outcome = copies.erase(listing::summarize);
         }
+
         if (!outcome.leftovers().isEmpty()) {
             throw new CommandFailure(String.join("\n", outcome.leftovers()));
         }
@@ -151,6 +114,56 @@ public final class EraseCommand implements Callable<Integer> {
                     "No record of " + topic + " was erased, but another spelling of the key has a value.");
         }
         return 0;
+    }
+
+    private Map<String, String> readConfigs(ApiClient api) {
+        Map<String, String> configs = new HashMap<>();
+        try {
+            api.list(ApiCall.topicPath(topic) + "/configs")
+                    .forEach(config -> configs.put(
+                            config.path("name").asText(), config.path("value").asText()));
+        } catch (ApiRefusal e) {
+            if (!e.is("UNKNOWN_TOPIC_OR_PARTITION")) {
+                throw e;
+            }
+            throw new CommandFailure(e.getMessage() + e.hint()
+                    + " If it was deleted, its table and dead letters can still have the key."
+                    + " Then create an empty topic with that name, and repeat this command.");
+        }
+        return configs;
+    }
+
+    /** Returns the offset of the tombstone in each partition where an earlier run has requested the erasure. */
+    private Map<Integer, Long> findTombstones(KeyCounts found, Bytes key) {
+        Map<Integer, Long> tombstones = new TreeMap<>();
+        found.partitionsOf(key).forEach((partition, records) -> {
+            if (found.isErased(partition, records)) {
+                tombstones.put(partition, records.lastOffset());
+            }
+        });
+        if (!tombstones.isEmpty()) {
+            listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
+        }
+        return tombstones;
+    }
+
+    private void announceTombstones(ApiClient api) {
+        listing.summarize("In each partition with the key, consumers and workers will get one record without a value.");
+        TopicLeftovers.filtersAgainstTombstones(topic, api).forEach(listing::summarize);
+    }
+
+    /** Requests the erasure in these partitions, and returns the offsets of the tombstones. */
+    private Map<Integer, Long> writeTombstones(KeyCopies copies, Set<Integer> partitions, boolean awaitsDeadLetters)
+            throws InterruptedException {
+        Map<Integer, Long> tombstones = new TreeMap<>();
+        partitions.forEach(partition -> tombstones.put(partition, writeTombstone(copies, partition)));
+        listing.summarize("Wrote a tombstone to each of these partitions: " + partitions
+                + ". Readers get the earlier values until maintenance removes them."
+                + " \"tidemark topics describe\" shows the progress.");
+        if (awaitsDeadLetters) {
+            Thread.sleep(DEAD_LETTER_TIME);
+        }
+        return tombstones;
     }
 
     private static String count(Map<Integer, InPartition> partitions) {
@@ -192,6 +205,11 @@ public final class EraseCommand implements Callable<Integer> {
                     "Another spelling stays in " + PartitionRange.count(found.unreadSpellings())
                             + ", too large for HTTP. \"tidemark read --key\" names the offsets, and a Kafka client shows the key.");
         }
+        listing.summarize(
+                "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
+        listing.summarize(
+                "Copies stay in your own backups and replicas. On AWS, the backup of DynamoDB keeps them 35 days longer,"
+                        + " and a bucket with versions for bucket_noncurrent_days.");
     }
 
     private String commandFor(String target, Bytes key) {

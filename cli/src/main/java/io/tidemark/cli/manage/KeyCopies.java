@@ -20,88 +20,118 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
- * Finds and erases a key in the table and the dead letters of a topic, and in the tables and letters of those letters.
+ * Finds and erases a key in the Iceberg table and the dead letters of a topic. A dead letter can fail again, so each
+ * dead-letter topic can have such copies too.
  *
  * @param commandFor returns the command that erases the key from a topic
  */
 record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryOperator<String> commandFor) {
-    /** The origin of a record that is too large for HTTP. It may be a letter of this topic. */
+    /** The origin of a record that is too large for HTTP. It may be a dead letter of this topic. */
     private static final String TOO_LARGE = "an unknown topic";
 
     /**
-     * @param partitions those with letters of the key that have no order yet
+     * @param partitions those with dead letters of the key, and no erasure request for it yet
      * @param origins the topics whose rows leave the table; empty for all
      */
     record Copy(String name, Set<Integer> partitions, boolean hasTable, Set<String> origins) {}
 
     /**
-     * @param hasLetterTopics whether a queue or a subscription can be writing a letter
+     * @param hasDeadLetterTopics whether a queue or a subscription can be writing a dead letter
      * @param leftovers a sentence for each place in which the key can stay
      */
-    record Outcome(boolean hasLetterTopics, List<String> leftovers) {}
+    record Outcome(boolean hasDeadLetterTopics, List<String> leftovers) {}
 
-    /** Passes on the topic, then the topics with its letters, and then those with letters of these, each after its search. */
+    /**
+     * The topics that can have a copy of the key.
+     *
+     * @param hasHidden whether there are more, which the caller may not see
+     */
+    private record Candidates(List<String> withTable, List<String> withDeadLetters, boolean hasHidden) {}
+
+    /**
+     * Passes each copy to the action: first the topic itself, then the topics with its dead letters, then those with
+     * dead letters of these. Each topic is searched only after the action has run for the topics that feed it.
+     */
     Outcome walk(Consumer<Copy> action) {
         List<String> failures = new ArrayList<>();
-        Set<String> followed = new HashSet<>();
+        Set<String> visited = new HashSet<>();
         while (true) {
-            JsonNode copies;
+            // Each round lists the topics again, because a dead letter can create its topic meanwhile.
+            Candidates candidates;
             try {
-                copies = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/copies"));
+                candidates = listCandidates();
             } catch (CommandFailure e) {
                 failures.add("The key can stay in the table and the dead letters. " + e.getMessage());
                 return new Outcome(false, failures);
             }
-            List<String> tables = copies.path("topics_with_table")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .toList();
-            List<String> names = copies.path("dead_letter_topics")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .toList();
-            List<String> leftovers = new ArrayList<>();
-            int before = followed.size();
-            for (String name : Stream.concat(Stream.of(topic), names.stream())
-                    .filter(each -> !followed.contains(each))
-                    .toList()) {
-                Optional<Set<Integer>> partitions =
-                        name.equals(topic) ? Optional.of(Set.of()) : search(name, followed, leftovers);
-                if (partitions.isPresent() && followed.add(name)) {
-                    Copy copy = new Copy(name, partitions.get(), tables.contains(name) && !isShared(name), Set.of());
-                    attempt(name, failures, () -> action.accept(copy));
+            Consumer<Copy> guarded = copy -> attempt(copy.name(), failures, () -> action.accept(copy));
+            if (visited.isEmpty()) {
+                visit(topic, Set.of(), candidates, visited, guarded);
+            }
+            // A failed search counts only in the last round. Until then, more origins can turn out to be ours.
+            List<String> failedSearches = new ArrayList<>();
+            int visitedBefore = visited.size();
+            for (String name : candidates.withDeadLetters()) {
+                if (!visited.contains(name)) {
+                    search(name, visited, failedSearches)
+                            .ifPresent(partitions -> visit(name, partitions, candidates, visited, guarded));
                 }
             }
-            // Letters of the topic itself are all found in the first round.
-            if (followed.size() == Math.max(before, 1)) {
-                if (copies.path("hidden_dead_letter_topics").asInt() > 0) {
+            if (visited.size() == visitedBefore) {
+                if (candidates.hasHidden()) {
                     failures.add("The key can stay in dead letters that you may not see. You need the rights to read"
                             + " and delete for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
                 }
-                failures.addAll(leftovers);
-                for (String name : tables) {
-                    if (!names.contains(name) && DeadLetterNames.descendsFrom(name, topic)) {
-                        failures.add("The key can stay in the table of the deleted topic " + name
-                                + ". Drop that table, or create that topic again. Then repeat this command.");
-                    } else if (isShared(name)) {
-                        try {
-                            action.accept(new Copy(name, Set.of(), true, followed));
-                        } catch (CommandFailure e) {
-                            failures.add("The key can stay in the table of " + name + ". " + e.getMessage());
-                        }
-                    }
-                }
-                return new Outcome(!names.isEmpty(), failures);
+                failures.addAll(failedSearches);
+                failures.addAll(visitOtherTables(candidates, visited, action));
+                return new Outcome(!candidates.withDeadLetters().isEmpty(), failures);
             }
         }
     }
 
+    private Candidates listCandidates() {
+        JsonNode copies = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/copies"));
+        return new Candidates(
+                names(copies.path("topics_with_table")),
+                names(copies.path("dead_letter_topics")),
+                copies.path("hidden_dead_letter_topics").asInt() > 0);
+    }
+
+    private static List<String> names(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toList();
+    }
+
+    private void visit(
+            String name, Set<Integer> partitions, Candidates candidates, Set<String> visited, Consumer<Copy> action) {
+        visited.add(name);
+        action.accept(new Copy(name, partitions, candidates.withTable().contains(name) && !isShared(name), Set.of()));
+    }
+
+    /** Handles the Iceberg tables of shared and of deleted dead-letter topics. Returns where the key can stay. */
+    private List<String> visitOtherTables(Candidates candidates, Set<String> origins, Consumer<Copy> action) {
+        List<String> failures = new ArrayList<>();
+        for (String name : candidates.withTable()) {
+            if (!candidates.withDeadLetters().contains(name) && DeadLetterNames.descendsFrom(name, topic)) {
+                failures.add("The key can stay in the table of the deleted topic " + name
+                        + ". Drop that table, or create that topic again. Then repeat this command.");
+            } else if (isShared(name)) {
+                try {
+                    action.accept(new Copy(name, Set.of(), true, origins));
+                } catch (CommandFailure e) {
+                    failures.add("The key can stay in the table of " + name + ". " + e.getMessage());
+                }
+            }
+        }
+        return failures;
+    }
+
     /**
-     * Returns the partitions with letters of the sources, or empty if the topic is none of their copies. It is also a copy without
-     * such letters, if it belongs to a subscription of the topic, or if an erasure of the key has begun in it.
+     * Searches a dead-letter topic for the key, and returns the partitions that have dead letters from the sources.
+     * Returns empty if the topic has no copy of the key. A topic without such dead letters still counts, with no
+     * partitions, if it belongs to one of our subscriptions or if an earlier run has erased the key there. Its Iceberg
+     * table and its own dead letters can still have the key.
      */
     private Optional<Set<Integer>> search(String name, Set<String> sources, List<String> leftovers) {
         Map<Integer, Set<String>> origins = new TreeMap<>();
@@ -128,15 +158,15 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             origins.values().removeIf(Set::isEmpty);
             isCopy.set(hasOurs || (isOurs && origins.isEmpty()));
         });
-        return Optional.of(origins.keySet()).filter(any -> isCopy.get());
+        return isCopy.get() ? Optional.of(origins.keySet()) : Optional.empty();
     }
 
-    /** The table of such a topic can have letters of any topic, also those that its own topic has lost. */
+    /** The Iceberg table of such a topic can have dead letters of any topic, also those that retention has deleted. */
     private boolean isShared(String name) {
         return DeadLetterNames.isForQueues(name) && !name.equals(topic) && !DeadLetterNames.descendsFrom(name, topic);
     }
 
-    /** Call this when the topic has its orders, which stop new letters. */
+    /** Call this after the erasure requests are stored. From then on, no record of the key becomes a dead letter. */
     Outcome erase(Consumer<String> report) {
         return walk(copy -> {
             copy.partitions.forEach(
@@ -153,7 +183,19 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         });
     }
 
-    String rowsOf(Copy copy) {
+    /** Returns what an erasure removes from a copy, for the confirmation. */
+    List<String> describe(Copy copy) {
+        List<String> parts = new ArrayList<>();
+        if (!copy.partitions().isEmpty()) {
+            parts.add("the key's dead letters in " + copy.name());
+        }
+        if (copy.hasTable()) {
+            parts.add(rowsOf(copy) + " in the table of " + copy.name());
+        }
+        return parts;
+    }
+
+    private String rowsOf(Copy copy) {
         return copy.origins.isEmpty() ? "the key's rows" : "any rows of the key that came from " + topic;
     }
 
@@ -167,7 +209,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         }
     }
 
-    /** A second order does no harm, so the request needs no idempotency key. */
+    /** A second erasure request does no harm, so it needs no idempotency key. */
     JsonNode send(String name, ObjectNode body) {
         body.putObject("key").put("type", "BINARY").put("data", key.toByteArray());
         return api.json(ApiCall.json("POST", ApiCall.topicPath(name) + "/keys:erase", body)

@@ -4,6 +4,7 @@ import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.AclItem;
 import io.tidemark.layout.CompactionCursor;
+import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenancePause;
@@ -183,6 +184,7 @@ public final class DataIntegrityAudit {
         items.get(AccessVersion.key())
                 .ifPresent(item -> findings.decode("version of users and ACLs", () -> AccessVersion.decode(item)));
         items.get(QuotaItem.key()).ifPresent(item -> findings.decode("quotas", () -> QuotaItem.decode(item)));
+        checkReadable(ErasureRecord.all(), ErasureRecord::decode, findings);
         new RegistryAudit(items, findings).check();
     }
 

@@ -40,7 +40,7 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
      * The partition keys that do not depend on a topic. These stay behind: {@code L} names Iceberg files of the source, {@code O}
      * belongs to the sweep, and nothing reads {@code W}.
      */
-    private static final List<String> FIXED_KEYS = List.of("N", "U", "R", "RS", "RG", "G", "V", "F");
+    private static final List<String> FIXED_KEYS = List.of("N", "U", "R", "RS", "RG", "G", "V", "F", "E");
 
     /** The rest of {@code N} describes the deployment: its servers and their usage, its maintenance, and the id of its table. */
     private static final Pattern OF_THE_LOG = Pattern.compile("layout|producer-ids|purge#.*");

@@ -24,9 +24,15 @@ import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.ops.migration.LayoutRaisingItemStore;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
+import io.tidemark.produce.BatchProduceService;
+import io.tidemark.produce.ErasureService;
+import io.tidemark.produce.RecordProduceService;
+import io.tidemark.record.ValueCheck;
 import io.tidemark.registry.subject.SchemaContent;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.registry.subject.StoredSchema;
@@ -56,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -66,7 +73,7 @@ import java.util.stream.Stream;
  *
  * <p><b>What must hold.</b> The old table acknowledges nothing. No offset, schema id or producer id gets a second
  * meaning, so each reader resumes at its saved position. No transaction commits whose records may be dropped. No
- * removed user or ACL comes back.
+ * removed user or ACL comes back, and no erased record.
  *
  * <p><b>The steps.</b> Both tables are {@linkplain RetiredTable retired}, so nobody else writes. The restored table
  * then {@linkplain #follow follows} the old one, takes the bucket, and is revived. After any crash, a second run
@@ -84,6 +91,8 @@ public final class LogSwitch {
     private final RetiredTable items;
     private final ObjectStore objects;
     private final GapWriter gaps;
+    private final TransactionCoordinator transactions;
+    private final ErasureRepeater erasures;
     private final RuntimeEnvironment environment;
 
     /** @param dropped counts offsets, so also those of markers and compacted records; empty if that is unknown */
@@ -92,7 +101,7 @@ public final class LogSwitch {
             List<String> droppedTopics,
             int jumpedPartitions,
             boolean hasOldUsers,
-            boolean replacesAnotherLog) {}
+            ErasurePlan erasures) {}
 
     public LogSwitch(ObjectStore bucket, ItemStore restored, RuntimeEnvironment environment) {
         this.items =
@@ -100,6 +109,23 @@ public final class LogSwitch {
         this.objects = SizeRoutingObjectStore.through(bucket, items, environment.executor());
         this.gaps = new GapWriter(objects, items, environment);
         this.environment = environment;
+        PartitionHeadStore heads = new PartitionHeadStore(items);
+        TailWriter tails = new TailWriter(heads, environment);
+        TopicCache topics = new TopicCache(items, environment.clock());
+        this.transactions =
+                new TransactionCoordinator(items, new TransactionMarkerWriter(topics, tails, environment), environment);
+        TopicAndPartitionFinder partitions = new TopicAndPartitionFinder(topics);
+        // Only tombstones are appended, and they have no value to check.
+        ValueCheck acceptsAll = (_, _) -> Optional.empty();
+        RecordProduceService producer = new RecordProduceService(
+                new BatchProduceService(
+                        objects, partitions, tails, transactions::addPartitions, _ -> acceptsAll, environment),
+                partitions,
+                new PartitionReader(heads, objects),
+                tails.offloadedProducers(),
+                environment);
+        this.erasures = new ErasureRepeater(
+                objects, items, new ErasureService(producer, partitions, heads, environment), environment);
     }
 
     /** Returns the ownership of the bucket, which also works while the table is retired. */
@@ -128,6 +154,19 @@ public final class LogSwitch {
                 : new BucketOwnership(objects, other).isOwner();
     }
 
+    /**
+     * Returns the erasures that {@link #adopt} would repeat now. Only reads.
+     *
+     * @param replaced a table that this log {@link #replaces}; empty if it is deleted
+     */
+    public ErasurePlan planErasures(Optional<ItemStore> replaced) {
+        return planErasures(ReplacedLog.of(items, replaced.map(this::evenIfRetired)));
+    }
+
+    private ErasurePlan planErasures(ReplacedLog replaced) {
+        return ErasurePlan.of(items, replaced, items.now(environment.clock()));
+    }
+
     private RetiredTable evenIfRetired(ItemStore table) {
         return new RetiredTable(new RetryingItemStore(table, environment), environment);
     }
@@ -136,26 +175,33 @@ public final class LogSwitch {
      * Hands the bucket to this table. A table that has it already is only revived.
      *
      * @param named the old table, unless it is deleted. It is ignored unless this log {@link #replaces} it.
-     * @return whether that table is retired now
+     * @return empty if there was no log to continue
      */
-    public boolean adopt(Optional<ItemStore> named) {
+    public Optional<Outcome> adopt(Optional<ItemStore> named) {
         BucketOwnership ownership = ownership();
-        Optional<RetiredTable> old = named.filter(this::replaces).map(this::evenIfRetired);
+        Optional<Outcome> outcome = Optional.empty();
         if (!ownership.isOwner()) {
+            Optional<ItemStore> owner = named.filter(this::replaces);
+            Optional<RetiredTable> old = owner.map(this::evenIfRetired);
             String name = items.tableName().orElseThrow();
             // Most of the work, and each damaged batch, comes while the old table still serves.
-            publicTopics(items).forEach(topic -> gaps.mergeAll(topic, partitionsOf(topic, List.of(items))));
+            mergeAll();
+            erasures.search(planErasures(owner));
             old.ifPresent(other -> other.close(name));
             old.ifPresent(other -> other.retire(name));
             // An unused table must stay so, or it could not be the target of a copy.
             if (StoreLayout.hasTopics(items) || TableIdItem.read(items).isPresent()) {
                 items.retire(name);
-                follow(old.map(ItemStore.class::cast));
+                outcome = Optional.of(follow(old.map(ItemStore.class::cast)));
             }
             ownership.adopt(environment);
         }
         items.revive();
-        return old.isPresent();
+        return outcome;
+    }
+
+    private void mergeAll() {
+        publicTopics(items).forEach(topic -> gaps.mergeAll(topic, partitionsOf(topic, List.of(items))));
     }
 
     /**
@@ -165,13 +211,17 @@ public final class LogSwitch {
      */
     public Outcome follow(Optional<ItemStore> replaced) {
         ReplacedLog old = ReplacedLog.of(items, replaced);
+        ErasurePlan plan = planErasures(old);
+        mergeAll();
+        List<ErasureRepeater.Search> erased = erasures.search(plan);
         List<Topic> topics = publicTopics(items);
         int jumped = 0;
         for (Topic topic : topics) {
             jumped += leaveGaps(topic, old);
         }
-        // The abort markers must lie above the gaps.
+        // The abort markers and the tombstones must lie above the gaps.
         endTransactions();
+        erasures.repeat(plan, erased, old);
         old.current().ifPresent(this::takeSchemas);
         if (jumped == topics.stream().mapToInt(Topic::partitionCount).sum()) {
             skipSchemaIds();
@@ -184,7 +234,7 @@ public final class LogSwitch {
                 old.droppedTopics(items),
                 jumped,
                 old.current().filter(log -> hasUsers(log) == hasUsers(items)).isPresent(),
-                old.kind() == ReplacedLog.Kind.UNRELATED);
+                plan);
     }
 
     private static boolean hasUsers(ItemStore log) {
@@ -204,7 +254,6 @@ public final class LogSwitch {
                         PartitionHead.key(added),
                         PartitionHead.empty(0).encode(),
                         List.of(ItemFormatVersion.absentCondition())));
-        gaps.mergeAll(topic, partitions);
         Map<PartitionId, PartitionHead> oldHeads = old.items()
                 .map(log -> new PartitionHeadStore(log).readAll(partitions))
                 .orElse(Map.of());
@@ -257,14 +306,9 @@ public final class LogSwitch {
 
     /** A producer may have any later epoch, and be inside a transaction that began after the restored time. So no id stays. */
     private void endTransactions() {
-        TailWriter tails = new TailWriter(new PartitionHeadStore(items), environment);
-        TransactionCoordinator coordinator = new TransactionCoordinator(
-                items,
-                new TransactionMarkerWriter(new TopicCache(items, environment.clock()), tails, environment),
-                environment);
-        coordinator.forEach(transaction -> transaction
+        transactions.forEach(transaction -> transaction
                 .startedAt()
-                .ifPresent(open -> coordinator.initProducer(InitProducerIdParameters.begin(
+                .ifPresent(open -> transactions.initProducer(InitProducerIdParameters.begin(
                         Optional.of(transaction.transactionalId()), Duration.ofMinutes(1)))));
         TransactionItem.ranges(ITEMS_PER_QUERY)
                 .forEach(range -> forEach(items, range, entry -> {
@@ -341,17 +385,25 @@ public final class LogSwitch {
                 .toList();
     }
 
-    /** Leaves out damaged topics, because damage is a reason for a restore. Nobody can write to them. */
+    /** Leaves out damaged topics. Nobody can write to them. */
     static List<Topic> topicsOf(ItemStore log) {
-        List<Topic> topics = new ArrayList<>();
-        new ItemIterator(log, TopicItem.range(Optional.empty(), ITEMS_PER_QUERY)).forEachRemaining(entry -> {
+        return readSound(
+                log,
+                TopicItem.range(Optional.empty(), ITEMS_PER_QUERY),
+                (key, item) -> TopicItem.decode(key, item).topic());
+    }
+
+    /** Skips damaged items, because damage is a reason for a restore. */
+    static <T> List<T> readSound(ItemStore log, ItemRangeQuery range, BiFunction<ItemKey, Item, T> decoder) {
+        List<T> values = new ArrayList<>();
+        new ItemIterator(log, range).forEachRemaining(entry -> {
             try {
-                topics.add(TopicItem.decode(entry.key(), entry.item()).topic());
-            } catch (UnreadableItemException expected) {
+                values.add(decoder.apply(entry.key(), entry.item()));
+            } catch (UnreadableItemException _) {
                 // The audit reports it.
             }
         });
-        return topics;
+        return values;
     }
 
     /** Returns the partitions of a topic, and those behind them that have a head in one of the logs. */

@@ -24,6 +24,7 @@ import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemUpdateAction;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.retry.ThrottlingRetry;
@@ -157,6 +158,17 @@ final class RetiredTable extends ForwardingItemStore {
                 .toList();
     }
 
+    /** An append sets the version of its head. That must not put a retired head back into service. */
+    private List<ItemUpdateAction> keepingRetired(ItemKey key, ItemUpdate update) {
+        return update.actions().stream()
+                .map(action -> action instanceof ItemUpdateAction.Set(var path, ItemValue.Number(long version))
+                                && path.equals(VERSION)
+                                && table.get(key).map(RetiredTable::versionOf).orElse(0L) >= ADDED
+                        ? new ItemUpdateAction.Set(VERSION, ItemValue.of(version + ADDED))
+                        : action)
+                .toList();
+    }
+
     @Override
     public Optional<Item> get(ItemKey key) {
         return table.get(key)
@@ -193,7 +205,7 @@ final class RetiredTable extends ForwardingItemStore {
 
     @Override
     public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
-        return table.update(key, new ItemUpdate(alsoIfRetired(update.conditions()), update.actions()))
+        return table.update(key, new ItemUpdate(alsoIfRetired(update.conditions()), keepingRetired(key, update)))
                 .map(RetiredTable::asItWas);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Makes partitions with missing or damaged objects readable again. Begin with
- * {@link io.tidemark.ops.repair.LogRepair}.
+ * Makes partitions with missing or damaged objects readable again ({@link io.tidemark.ops.repair.LogRepair}), and puts
+ * a restored log into service ({@link io.tidemark.ops.repair.LogSwitch}).
  */
 @NullMarked
 package io.tidemark.ops.repair;

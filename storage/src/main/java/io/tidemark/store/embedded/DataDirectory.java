@@ -88,11 +88,13 @@ final class DataDirectory {
             throw new DataDirectoryException("data directory " + path + " has stored layout 1, and was not changed."
                     + " To convert it, run `tidemark migrate --data " + path + "`.");
         }
+        DirectoryRestore.deleteDraft(path);
         startWriting(itemFiles.format() == ItemFiles.NO_FORMAT ? ItemFiles.FORMAT : itemFiles.format());
     }
 
     /** Allows writes, and gives the directory the format of this release. */
     void upgrade() throws IOException {
+        DirectoryRestore.deleteDraft(path);
         if (itemFiles.format() != ItemFiles.NO_FORMAT && itemFiles.format() < ItemFiles.FORMAT) {
             copyOfItemFiles = Optional.of(ItemFileCopy.create(path));
         }

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -21,12 +22,37 @@ import java.util.stream.Stream;
  */
 public final class DirectoryRestore {
     static final String COMMITTED = "restore-committed";
+    private static final String DRAFT = "restore-draft";
     private static final String REPLACED = "replaced";
     private static final List<String> NAMES = Stream.concat(
                     ItemFiles.NAMES.stream(), Stream.of("manifest", "packed", "objects", "tables"))
             .toList();
 
     private DirectoryRestore() {}
+
+    /**
+     * Shows what {@link #run} would work with. Changes nothing, except that it finishes a restore that has stopped.
+     *
+     * @param reader gets the items of the backup, and those of the directory unless they are missing or damaged
+     */
+    public static <T> T inspect(
+            Path directory, Path backup, Clock clock, BiFunction<ItemStore, Optional<ItemStore>, T> reader)
+            throws IOException {
+        try (EmbeddedStore source = EmbeddedStore.openReadOnly(backup)) {
+            if (Files.notExists(directory)) {
+                return reader.apply(source.items(), Optional.empty());
+            }
+            try (DataDirectoryLock lock = DataDirectoryLock.lock(directory)) {
+                finish(lock.path(), clock);
+                Optional<DataDirectory> old = openIfSound(lock.path());
+                try {
+                    return reader.apply(source.items(), old.map(DataDirectory::items));
+                } finally {
+                    old.ifPresent(DataDirectory::close);
+                }
+            }
+        }
+    }
 
     /**
      * Restores a backup, and first finishes a restore that has stopped.
@@ -41,27 +67,37 @@ public final class DirectoryRestore {
                 DataDirectoryLock source = DataDirectoryLock.lockForReading(backup)) {
             Path root = lock.path();
             finish(root, clock);
-            Path draft = root.resolve("restore-draft");
-            delete(draft);
-            Files.createDirectory(draft);
-            for (String name : namesIn(source.path())) {
-                copy(source.path().resolve(name), draft.resolve(name));
-            }
-            Optional<DataDirectory> old = openIfSound(root);
+            deleteDraft(root);
             try {
-                prepare.accept(draft, old.map(DataDirectory::items));
-            } catch (RuntimeException e) {
-                delete(draft);
-                throw e;
+                Path draft = Files.createDirectory(root.resolve(DRAFT));
+                for (String name : namesIn(source.path())) {
+                    copy(source.path().resolve(name), draft.resolve(name));
+                }
+                prepareAndCommit(root, draft, prepare);
             } finally {
-                old.ifPresent(DataDirectory::close);
+                deleteDraft(root);
             }
-            if (!namesIn(root).isEmpty()) {
-                DirectorySync.createDirectories(draft.resolve(REPLACED));
-            }
-            move(draft, root.resolve(COMMITTED));
             return finish(root, clock);
         }
+    }
+
+    private static void prepareAndCommit(Path root, Path draft, BiConsumer<Path, Optional<ItemStore>> prepare)
+            throws IOException {
+        Optional<DataDirectory> old = openIfSound(root);
+        try {
+            prepare.accept(draft, old.map(DataDirectory::items));
+        } finally {
+            old.ifPresent(DataDirectory::close);
+        }
+        if (!namesIn(root).isEmpty()) {
+            DirectorySync.createDirectories(draft.resolve(REPLACED));
+        }
+        move(draft, root.resolve(COMMITTED));
+    }
+
+    /** Deletes the copy that a failed restore has left in a locked directory. No erasure would reach it. */
+    static void deleteDraft(Path root) throws IOException {
+        delete(root.resolve(DRAFT));
     }
 
     private static Optional<DataDirectory> openIfSound(Path root) {

@@ -240,7 +240,7 @@ final class RestoreSimulationTest {
     }
 
     /** Returns whether the work came to this write, and was killed there. */
-    private static boolean isKilledAtWrite(int write, FaultInjector.Stop stop, Consumer<FaultInjector> work) {
+    static boolean isKilledAtWrite(int write, FaultInjector.Stop stop, Consumer<FaultInjector> work) {
         AtomicInteger writes = new AtomicInteger();
         Consumer<StoreCall> killer = call -> {
             if (call.isWrite() && writes.incrementAndGet() >= write) {

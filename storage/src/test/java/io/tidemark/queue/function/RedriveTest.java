@@ -21,6 +21,7 @@ import io.tidemark.queue.group.QueueFunction.Settings;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.Topic;
@@ -83,6 +84,21 @@ final class RedriveTest {
                     .allMatch(each -> each.record().headers().isEmpty());
         });
         assertThat(env.functions.redriveLag(env.stored())).isZero();
+    }
+
+    @Test
+    void textOfTheLastErrorExpiresAfterTwoDays() {
+        env.append(0, "a");
+        giveUpAll();
+
+        env.log.passes(Duration.ofDays(1));
+        env.log.runDue(StoreInterceptor.NONE);
+        assertThat(env.stored().lastFailure().orElseThrow().error()).contains("no such account");
+        env.log.passes(Duration.ofHours(25));
+        env.log.runDue(StoreInterceptor.NONE);
+
+        assertThat(env.stored().lastFailure().orElseThrow().error()).contains("has expired");
+        assertThat(env.log.scan().toString()).doesNotContain("no such account");
     }
 
     @Test

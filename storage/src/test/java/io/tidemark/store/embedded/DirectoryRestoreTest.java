@@ -103,6 +103,34 @@ final class DirectoryRestoreTest {
     }
 
     @Test
+    void copyThatFailsLeavesNoDraft() throws IOException {
+        Path data = create("old");
+        Path backup = create("backup");
+        Files.createSymbolicLink(
+                Files.createDirectories(backup.resolve("tables")).resolve("lost"), root.resolve("nowhere"));
+
+        assertThatThrownBy(() -> restore(data, backup)).isInstanceOf(IOException.class);
+
+        assertThat(data.resolve("restore-draft")).doesNotExist();
+        assertHas(data, "old");
+    }
+
+    @Test
+    void draftOfAKilledRestoreIsDeletedAtTheNextStartButNotByAReader() throws IOException {
+        Path data = create("old");
+        Path draft = Files.move(create("copy"), data.resolve("restore-draft"));
+        EmbeddedStore.openReadOnly(data).close();
+        assertThat(draft).exists();
+
+        assertHas(data, "old");
+        assertThat(draft).doesNotExist();
+
+        Files.move(create("second"), draft);
+        EmbeddedStore.openAndUpgrade(data, _ -> {}).close();
+        assertThat(draft).doesNotExist();
+    }
+
+    @Test
     void restoreThatHasStoppedAfterAnyMoveOpensForNobodyAndIsFinishedByTheNext() throws IOException {
         Path backup = create("backup");
         for (int done = 0; done <= 2 * FILES.size() + 1; done++) {

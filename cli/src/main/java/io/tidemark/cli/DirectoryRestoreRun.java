@@ -1,0 +1,98 @@
+package io.tidemark.cli;
+
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Confirmation;
+import io.tidemark.ops.repair.ErasurePlan;
+import io.tidemark.ops.repair.LogSwitch;
+import io.tidemark.ops.repair.ReplacedLog;
+import io.tidemark.server.ItemAndObjectStores;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.embedded.DirectoryRestore;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Carries out {@code tidemark restore --data}: says what a restore would do, asks, restores, and reports. */
+record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvironment environment) {
+    private record Preview(ReplacedLog.Kind replaced, ErasurePlanText erasures) {}
+
+    void run(Confirmation confirmation) throws IOException {
+        String absence = Files.notExists(data) ? "The directory " + data + " did not exist. " : "";
+        Preview preview = DirectoryRestore.inspect(data, backup, environment.clock(), this::preview);
+        out.println(preview.erasures().count());
+        out.flush();
+        String question = "Replace the data in " + data + " with " + backup + "?";
+        Optional<String> risk = preview.erasures().risk();
+        if (risk.isPresent()) {
+            confirmation.requireConsent(absence + describe(preview.replaced()) + risk.get(), question);
+        } else {
+            confirmation.require(() -> question);
+        }
+        List<String> effects = new ArrayList<>();
+        Optional<Path> replaced = DirectoryRestore.run(
+                data, backup, environment.clock(), (copy, old) -> effects.addAll(describe(prepare(copy, old))));
+        out.println(absence + "Restored " + data + " from " + backup + ".");
+        effects.forEach(out::println);
+        replaced.ifPresent(old -> out.println("The earlier data is in " + old
+                + ". No erasure reaches it, so delete it when you are sure. To go back:\n  "
+                + RestoreText.shell(
+                        List.of("tidemark", "restore", "--data", data.toString(), "--from", old.toString()))));
+    }
+
+    private Preview preview(ItemStore restored, Optional<ItemStore> old) {
+        ReplacedLog replaced = ReplacedLog.of(restored, old);
+        ErasurePlan plan =
+                ErasurePlan.of(restored, replaced, environment.clock().instant());
+        return new Preview(replaced.kind(), new ErasurePlanText(plan));
+    }
+
+    private static String describe(ReplacedLog.Kind replaced) {
+        return switch (replaced) {
+            case UNRELATED -> "The backup is of another log: it shares no topic with the directory. ";
+            case OUTDATED -> "The directory is older than the backup. ";
+            case CURRENT, GONE -> "";
+        };
+    }
+
+    private LogSwitch.Outcome prepare(Path copy, Optional<ItemStore> old) {
+        try (ItemAndObjectStores stores = ItemAndObjectStores.open(new StorageBackend.Directory(copy), environment)) {
+            LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
+            if (log.lacksObjects()) {
+                throw new CommandFailure(
+                        "not restored: the backup lacks objects. Run `tidemark repair --data` on a copy of it.");
+            }
+            return log.follow(old);
+        } catch (StartupException e) {
+            throw new CommandFailure("not restored: the copy of the backup cannot be opened: " + e.getMessage());
+        }
+    }
+
+    private static List<String> describe(LogSwitch.Outcome outcome) {
+        List<String> lines = new ArrayList<>();
+        lines.add(outcome.dropped()
+                .map(count -> "Dropped " + RepairText.count(count, "record")
+                        + " that the earlier data still had and the backup lacks, counted by offsets.")
+                .orElse("The earlier data is missing, damaged or older than the backup, so the dropped records cannot"
+                        + " be counted."));
+        if (!outcome.droppedTopics().isEmpty()) {
+            lines.add("Dropped these topics, with their tables: " + String.join(", ", outcome.droppedTopics()) + ".");
+        }
+        lines.add(
+                "Users, passwords and ACLs are those of the " + (outcome.hasOldUsers() ? "earlier data." : "backup."));
+        lines.add(
+                outcome.jumpedPartitions() == 0
+                        ? "No offsets have jumped: each partition goes on at or just above its old end."
+                        : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
+                                + " whose old end is unknown.");
+        new ErasurePlanText(outcome.erasures()).risk().ifPresent(lines::add);
+        lines.add(RestoreText.PRODUCERS + " Then go through docs/backup-and-restore.md#after-the-switch.");
+        return lines;
+    }
+}

@@ -1,0 +1,43 @@
+package io.tidemark.cli;
+
+import io.tidemark.layout.ErasureRecord;
+import io.tidemark.ops.repair.ErasurePlan;
+import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Tells the user which erasures a cutover repeats, and which ones it cannot repeat. */
+record ErasurePlanText(ErasurePlan plan) {
+    /** An erasure counts once for each key and topic. */
+    String count() {
+        int total = plan.keysByTopic().values().stream().reduce(0, Integer::sum);
+        String topics = plan.keysByTopic().entrySet().stream()
+                .map(entry -> entry.getValue() + " in " + entry.getKey())
+                .collect(Collectors.joining(", ", ": ", ""));
+        return "The restore repeats " + RepairText.count(total, "erasure") + " made after the backup"
+                + (total == 0 ? "" : topics) + ".";
+    }
+
+    /** Returns why erased records can come back; empty if they cannot. */
+    Optional<String> risk() {
+        if (plan.isComplete()) {
+            return Optional.empty();
+        }
+        List<String> reasons = new ArrayList<>();
+        if (plan.isReplacedLogUnknown()) {
+            reasons.add("The log that was in service last is gone, so its erasures are unknown.");
+        }
+        if (plan.isBackupTooOld()) {
+            reasons.add("The backup is older than " + ErasureRecord.RETENTION.toDays()
+                    + " days, and erasures are recorded only for that long.");
+        } else if (!plan.unrecorded().isEmpty()) {
+            reasons.add("These topics have had erasures without a record since the backup: "
+                    + plan.unrecorded().stream().map(TopicName::value).collect(Collectors.joining(", "))
+                    + ". Release 0.12.0 records none, and neither does an interrupted request.");
+        }
+        return Optional.of(String.join(" ", reasons)
+                + " The restore brings the records of such erasures back, so you must erase those keys again.");
+    }
+}
