@@ -28,11 +28,11 @@ export class SearchBox {
     this.ignoreCase = checkbox('Ignore case', { change: ({ target }) => go({ ignore_case: target.checked }) });
     this.onlyText = checkbox('Search for this as text', { change: ({ target }) => go({ only_text: target.checked }) });
     this.regex = checkbox('Regular expression', { change: ({ target }) => go({ regex: target.checked }) });
-    this.exclude = h('input', { type: 'text', placeholder: 'Exclude a text', 'aria-label': 'Exclude', change: () => go({ exclude: this.exclude.value }) });
+    this.exclude = h('input', { type: 'text', placeholder: '/health', 'aria-label': 'Exclude', change: () => go({ exclude: this.exclude.value }) });
     this.parse = h('input', {
       type: 'text', size: 40, placeholder: 'Format of lines: json, or <_> took <ms> ms', 'aria-label': 'Format of lines', change: () => go({ parse: this.parse.value }),
     });
-    this.more = h('div', { class: 'toolbar', role: 'group', 'aria-label': 'More search options' }, this.regex, this.exclude, this.parse);
+    this.more = h('div', { class: 'toolbar', role: 'group', 'aria-label': 'More search options' }, this.regex, h('label', {}, 'Exclude ', this.exclude), this.parse);
     this.moreButton = button('More', () => this.#showMore(this.more.hidden), { 'aria-label': 'More search options' });
     this.#showMore(false);
     this.reading = h('span');
