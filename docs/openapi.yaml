@@ -4403,6 +4403,7 @@ components:
         - last_stable_offset
         - high_watermark
         - size_bytes
+        - stored_bytes
         - replicas
         - reassignment
       properties:
@@ -4432,6 +4433,11 @@ components:
               to_offset: {type: integer, format: int64, minimum: 0}
         size_bytes:
           description: upper limit for the size of all batches
+          type: integer
+          format: int64
+          minimum: 0
+        stored_bytes:
+          description: "`size_bytes`, less what merges have saved by compressing segments. Neither number falls after a compaction, a trim or retention by time."
           type: integer
           format: int64
           minimum: 0

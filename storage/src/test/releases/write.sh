@@ -3,10 +3,11 @@
 set -euo pipefail
 
 if (($# < 2)); then
-  echo "usage: write.sh LAYOUT|VERSION CLASS_PATH [ARGUMENT OF THE WRITER]..." >&2
+  echo "usage: write.sh LAYOUT|VERSION|compressed-segments CLASS_PATH [ARGUMENT OF THE WRITER]..." >&2
   exit 2
 fi
 case $1 in
+  compressed-segments) writer=WriteCompressedSegments name=$1 ;;
   *.*) writer=WriteRelease${1//./} name=release-$1 ;;
   *) writer=WriteLayout$1 name=layout-$1 ;;
 esac

@@ -10,7 +10,7 @@ import { count, number, offsetsIn, size } from './format.js';
  * @import {Go} from './view.js'
  */
 
-const COLUMNS = ['Partition', 'Log start', 'Last stable offset', 'End', 'Offsets', 'Size'];
+const COLUMNS = ['Partition', 'Log start', 'Last stable offset', 'End', 'Offsets', 'Size', 'Stored'];
 
 /** @type {(topic: string, mayAdd: boolean, go: Go) => Part & {element: HTMLElement}} */
 export function partitionsPanel(topic, mayAdd, go) {
@@ -37,7 +37,8 @@ function tableOf(partitions) {
       partition.last_stable_offset,
       partition.high_watermark,
       offsetsIn(partition),
-    ].map((value) => h('td', { class: 'number' }, number(value))), h('td', { class: 'number' }, size(partition.size_bytes))))));
+    ].map((value) => h('td', { class: 'number' }, number(value))),
+    [partition.size_bytes, partition.stored_bytes].map((bytes) => h('td', { class: 'number' }, size(bytes)))))));
 }
 
 /** @type {(topic: string, now: number, after: () => unknown) => void} */

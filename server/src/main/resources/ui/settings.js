@@ -16,7 +16,7 @@ const KEY_INDEX = 'tidemark.key.index';
 const PROTECTION = 'tidemark.delete.protection';
 
 /** The API lists Tidemark's own configs only if they are set. Those of a table have their own tab. */
-const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate', KEY_INDEX, PROTECTION];
+const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate', 'tidemark.segment.compression', KEY_INDEX, PROTECTION];
 
 export async function loadConfigs(topic) {
   const path = `${topicPath(topic)}/configs`;
@@ -120,7 +120,7 @@ function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, conf
 }
 
 function hintFor(name) {
-  const hint = { ms: 'such as 90s, 30d or 1y', bytes: 'such as 500MB or 2GiB', index: 'true or false' }[name.split('.').at(-1)];
+  const hint = { ms: 'such as 90s, 30d or 1y', bytes: 'such as 500MB or 2GiB', index: 'true or false', compression: 'zstd or none' }[name.split('.').at(-1)];
   return name === 'retention.ms' ? `${hint}, or forever` : hint;
 }
 

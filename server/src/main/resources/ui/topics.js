@@ -76,6 +76,7 @@ async function measures(topic, partitions, mayRead) {
   return {
     records: sum(offsetsIn),
     size: sum((partition) => partition.size_bytes),
+    stored: sum((partition) => partition.stored_bytes),
     newest: Math.max(0, ...found.map((answer) => answer.timestamp)),
     perMinute: recent && recent.at_least / RATE_MINUTES,
   };
@@ -85,7 +86,7 @@ async function measures(topic, partitions, mayRead) {
 export async function headline(topic, partitions, mayRead) {
   const measured = await measures(topic, partitions, mayRead);
   return [
-    size(measured.size),
+    measured.stored < measured.size ? `${size(measured.size)}, stored as ${size(measured.stored)}` : size(measured.size),
     count(partitions.length, 'partition'),
     rate(measured),
     measured.newest ? `newest ${age(measured.newest)}` : null,

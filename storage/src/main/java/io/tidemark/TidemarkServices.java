@@ -47,6 +47,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.table.TableAdmin;
 import io.tidemark.table.TableRegistry;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.transaction.AddPartitionsToTxnService;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
@@ -129,8 +130,12 @@ public final class TidemarkServices {
         PartitionOffsetsAndSizeReader offsets =
                 new PartitionOffsetsAndSizeReader(partitions, heads, environment.clock());
 
+        // On a local disk, decompression would cost more than the space that it saves.
+        TopicDefaults topicDefaults =
+                isLocal ? settings.topicDefaults() : settings.topicDefaults().withCompressedSegments();
+
         return new Log(
-                new TopicAdmin(stores.retryingItems, environment, topicCache, settings.topicDefaults()),
+                new TopicAdmin(stores.retryingItems, environment, topicCache, topicDefaults),
                 batchWrites,
                 recordWrites,
                 new ConditionalProduceService(recordWrites, partitions, ConflictSearch.factory(reader, environment)),

@@ -22,6 +22,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ final class OneRecordPageTest {
             DateTimeFormatter.ofPattern("EEE-HH:mm", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
     private final TestEnvironment env = new TestEnvironment(1);
-    private final Topic topic = env.create("orders", 1, Map.of());
+    private final Topic topic = env.create("orders", 1, Map.of(TopicConfig.SEGMENT_COMPRESSION, "none"));
     private final TopicPartition partition = new TopicPartition(topic.name(), 0);
     private final Map<String, String> objectNames = new HashMap<>();
     private final List<String> listings = new ArrayList<>();

@@ -54,7 +54,7 @@ final class RepairTextTest {
         produce(log, log.create("orders", 1, Map.of("retention.ms", "-1")), 0, 1_000);
         log.mergeAll();
         String key = log.keys("segments/").stream()
-                .filter(name -> name.endsWith(".log"))
+                .filter(name -> name.contains(".log"))
                 .findFirst()
                 .orElseThrow();
         log.damageObject(key, 200);

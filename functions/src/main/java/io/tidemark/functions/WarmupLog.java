@@ -83,23 +83,33 @@ final class WarmupLog {
         return Instant.ofEpochMilli(startMs + 2);
     }
 
-    /** Creates a topic with two partitions, and returns its name. */
+    /**
+     * Creates a topic with two partitions, and returns its name. It asks for compressed segments, which are the default
+     * on S3, but not in memory.
+     */
     String newTopic(String cleanupPolicy, boolean hasKeyIndex) {
         String name = "t" + nextNumber();
         send(new AdminHandler(preparing), post(CLUSTER + "/topics", """
                 {"topic_name":"%s","partitions_count":2,"configs":[{"name":"cleanup.policy","value":"%s"},
-                 {"name":"tidemark.key.index","value":"%s"}]}""".formatted(name, cleanupPolicy, hasKeyIndex)));
+                 {"name":"tidemark.key.index","value":"%s"},
+                 {"name":"tidemark.segment.compression","value":"zstd"}]}""".formatted(name, cleanupPolicy, hasKeyIndex)));
         return name;
     }
 
     /** Returns the paths of three topics, whose first records are in a segment, in pages and in the tail. */
     List<String> topicsOfEachAge() {
-        String merged = fill(newTopic("delete", true), 8);
-        maintain(direct, merged);
+        String merged = mergedTopic(true);
         return List.of(
                 TOPICS + fill(merged, 2),
                 TOPICS + fill(newTopic("delete", true), APPENDS),
                 TOPICS + fill(newTopic("delete", false), 4));
+    }
+
+    /** Returns the name of a new topic whose records are in a segment. */
+    String mergedTopic(boolean hasKeyIndex) {
+        String merged = fill(newTopic("delete", hasKeyIndex), 8);
+        maintain(direct, merged);
+        return merged;
     }
 
     /** Appends small and large batches. Returns the name of the topic. */

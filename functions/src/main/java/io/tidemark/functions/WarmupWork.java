@@ -26,6 +26,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,9 @@ record WarmupWork(Runnable usual, Runnable rare) {
     private static WarmupWork produce(WarmupLog log) {
         Consumer<ObjectNode> handler = event -> send(new ProduceHandler(log.fresh()), event);
         String topic = TOPICS + log.newTopic("delete", false);
-        List<String> filled = log.topicsOfEachAge();
+        List<String> filled = new ArrayList<>(log.topicsOfEachAge());
+        // Without a key index, the check of a condition reads the segment.
+        filled.add(TOPICS + log.mergedTopic(false));
         return new WarmupWork(
                 () -> {
                     handler.accept(post(topic + "/records", log.records(1, 0)));
@@ -235,7 +238,7 @@ record WarmupWork(Runnable usual, Runnable rare) {
     }
 
     private static Topic subscribedTopic(WarmupLog log) {
-        String name = log.fill(log.newTopic("delete", false), 4);
+        String name = log.fill(log.mergedTopic(false), 4);
         send(
                 new AdminHandler(log.preparing()),
                 put(
@@ -302,7 +305,7 @@ record WarmupWork(Runnable usual, Runnable rare) {
         return new WarmupWork(() -> handler.accept(get(topic + "/partitions")), () -> {
             handler.accept(post(CLUSTER + "/topics", "{\"topic_name\":\"t" + log.nextNumber() + "\"}"));
             handler.accept(get(CLUSTER + "/topics"));
-            handler.accept(put(topic + "/queues/q", "{\"start\":\"earliest\"}"));
+            handler.accept(put(topic + "/queues/q" + log.nextNumber(), "{\"start\":\"" + log.earlyTime() + "\"}"));
         });
     }
 }

@@ -23,6 +23,9 @@ public final class ItemFormatVersion {
     /** The version of what only a release with swaps may use; see {@link SwapItem}. */
     public static final long SWAPS = 5;
 
+    /** The version of a compressed segment. The layout of the store stays, so that release 0.12.0 still accepts writes. */
+    public static final long COMPRESSED_SEGMENT = 6;
+
     /** Is added to the version of items in a table that must acknowledge nothing. They also get {@link #SUCCESSOR}. */
     public static final long RETIRED = 1_000;
 

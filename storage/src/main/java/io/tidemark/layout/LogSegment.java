@@ -8,11 +8,14 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Many consecutive batches of one partition, stored in one object in the format of a Kafka log file.
@@ -20,15 +23,18 @@ import java.util.Optional;
  * <p>The object key is {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log}. The metadata is in an item
  * with the sort key {@code S#<begin offset>}.
  *
+ * <p>The object of a compressed segment has that file as zstd {@link Frames}, and its key ends in {@code .log.zst}. All
+ * sizes and positions count the plain bytes of the file, unless their name has "stored".
+ *
  * <p>Compaction, joins and trims write a new object, and then point the item to it; see {@link SwapItem}.
  *
  * @param beginOffset the first offset of the segment. After a compaction, the first batch may begin at a higher offset.
  * @param lastOffset the last offset of the segment. After a compaction, the last batch may end at a lower offset.
  * @param object the id of the object; each compaction changes it
- * @param sizeBytes the size of the object
+ * @param sizeBytes the size of the batches
  * @param newestObjectMs when the newest batch was stored, in epoch milliseconds
  * @param blocks the blocks of the object, in offset order; empty if compaction has deleted all batches
- * @param swapped present in an item of layout 5
+ * @param swapped present if a swap has written the segment
  */
 public record LogSegment(
         long beginOffset,
@@ -51,6 +57,8 @@ public record LogSegment(
     /** The prefix of the keys of all segment objects. */
     public static final String KEY_PREFIX = "segments/";
 
+    private static final String PLAIN_SUFFIX = ".log";
+    private static final String COMPRESSED_SUFFIX = ".log.zst";
     private static final String PREFIX = "S#";
     private static final int KEY_PARTS = 5;
     private static final int OBJECT_PART = 3;
@@ -62,22 +70,47 @@ public record LogSegment(
     private static final String BLOCKS = "blocks";
     private static final String FROM = "from";
     private static final String OLDEST = "oldest";
-    private static final int BLOCK_PACKED_SIZE_BYTES = 6 * Varints.MAX_SIZE_BYTES;
+    private static final int BLOCK_PACKED_SIZE_BYTES = 7 * Varints.MAX_SIZE_BYTES;
 
     /**
      * A group of consecutive batches in a segment object. Readers read a whole block at once.
      *
      * @param baseOffset the base offset of the first batch
-     * @param position where the block begins in the object, in bytes
+     * @param position where the block begins in the plain segment, in bytes
      * @param maxTimestampMs the largest timestamp in the block, also of markers; -1 if no record has a timestamp
      * @param records describes the records, without the markers; empty in layout 2
+     * @param storedBytes the size of the block's frames; empty if the segment is not compressed
      */
-    public record Block(long baseOffset, int position, long maxTimestampMs, Optional<RecordSummary> records) {
+    public record Block(
+            long baseOffset,
+            int position,
+            long maxTimestampMs,
+            Optional<RecordSummary> records,
+            OptionalInt storedBytes) {
         public Block {
+            if (storedBytes.isPresent() && (storedBytes.getAsInt() < 1 || records.isEmpty())) {
+                throw new IllegalArgumentException("the compressed block at offset " + baseOffset + " is incomplete");
+            }
             if (records.isPresent() && records.get().maxTimestampMs() > maxTimestampMs) {
                 throw new IllegalArgumentException("the records of the block at offset " + baseOffset
                         + " have a timestamp above its maximum, " + maxTimestampMs);
             }
+        }
+
+        /** Creates a block that is not compressed. */
+        public Block(long baseOffset, int position, long maxTimestampMs, Optional<RecordSummary> records) {
+            this(baseOffset, position, maxTimestampMs, records, OptionalInt.empty());
+        }
+
+        public Block compressedTo(int frameBytes) {
+            return new Block(baseOffset, position, maxTimestampMs, records, OptionalInt.of(frameBytes));
+        }
+
+        private long layout() {
+            if (storedBytes.isPresent()) {
+                return ItemFormatVersion.COMPRESSED_SEGMENT;
+            }
+            return records.isPresent() ? ItemFormatVersion.NEWEST : ItemFormatVersion.CURRENT;
         }
 
         /** Creates a block of layout 2. */
@@ -111,11 +144,13 @@ public record LogSegment(
             throw new IllegalArgumentException(
                     "a segment cannot begin at " + beginOffset + " and end at " + lastOffset);
         }
-        if (sizeBytes < 0 || blocks.stream().anyMatch(block -> block.position() < 0)) {
+        if (sizeBytes < 0
+                || blocks.stream().anyMatch(block -> block.position() < 0)
+                || frameBytesOf(blocks) > Integer.MAX_VALUE) {
             throw new IllegalArgumentException(
                     "the segment of offsets " + beginOffset + " to " + lastOffset + " is larger than 2 GiB");
         }
-        if (blocks.stream().map(block -> block.records().isPresent()).distinct().count() > 1) {
+        if (blocks.stream().map(Block::layout).distinct().count() > 1) {
             throw new IllegalArgumentException("the blocks of a segment must have the same layout");
         }
     }
@@ -211,14 +246,58 @@ public record LogSegment(
         return blocks.isEmpty() ? beginOffset : blocks.get(0).baseOffset();
     }
 
+    public SegmentCompression compression() {
+        boolean hasFrames = !blocks.isEmpty() && blocks.getFirst().storedBytes().isPresent();
+        return hasFrames ? SegmentCompression.ZSTD : SegmentCompression.NONE;
+    }
+
+    /** Returns the size of the object. */
+    @Override
+    public long storedBytes() {
+        return compression() == SegmentCompression.NONE ? sizeBytes : frameBytesOf(blocks);
+    }
+
+    private static long frameBytesOf(List<Block> blocks) {
+        long sum = 0;
+        for (Block block : blocks) {
+            sum += block.storedBytes().orElse(0);
+        }
+        return sum;
+    }
+
+    /** Returns the frames of each block, in the order of the blocks; empty for each block of a plain segment. */
+    public List<Optional<Frames>> framesOfBlocks() {
+        if (compression() == SegmentCompression.NONE) {
+            return Collections.nCopies(blocks.size(), Optional.empty());
+        }
+        List<Optional<Frames>> frames = new ArrayList<>(blocks.size());
+        int storedPosition = 0;
+        for (int i = 0; i < blocks.size(); i++) {
+            Block block = blocks.get(i);
+            long end = i + 1 == blocks.size() ? sizeBytes : blocks.get(i + 1).position();
+            int storedBytes = block.storedBytes().orElseThrow();
+            frames.add(Optional.of(new Frames(
+                    block.position(), Math.toIntExact(end - block.position()), storedPosition, storedBytes)));
+            storedPosition += storedBytes;
+        }
+        return frames;
+    }
+
     /** Returns the key of this segment's object. */
     public String objectKey(PartitionId partition) {
-        return objectKey(partition, object, firstOffset());
+        return objectKey(partition, object, firstOffset(), compression());
     }
 
     /** Returns the key of a segment object. The last part of the key is the file name that Kafka would use. */
-    public static String objectKey(PartitionId partition, ObjectId object, long firstBaseOffset) {
-        return objectPrefix(partition) + object.ulid() + "/" + PartitionItemKeys.sortable(firstBaseOffset) + ".log";
+    public static String objectKey(
+            PartitionId partition, ObjectId object, long firstBaseOffset, SegmentCompression compression) {
+        String suffix = compression == SegmentCompression.NONE ? PLAIN_SUFFIX : COMPRESSED_SUFFIX;
+        return objectPrefix(partition) + object.ulid() + "/" + PartitionItemKeys.sortable(firstBaseOffset) + suffix;
+    }
+
+    /** Returns whether this is the key of a compressed segment's object. */
+    public static boolean isCompressedKey(String key) {
+        return key.endsWith(COMPRESSED_SUFFIX);
     }
 
     /** Returns the object id in the key of a segment object. Returns empty for any other key. */
@@ -241,11 +320,9 @@ public record LogSegment(
 
     /** Returns the format version of the segment's item. */
     public long layout() {
-        if (swapped.isPresent()) {
-            return ItemFormatVersion.SWAPS;
-        }
-        boolean hasSummaries = !blocks.isEmpty() && blocks.get(0).records().isPresent();
-        return hasSummaries ? ItemFormatVersion.NEWEST : ItemFormatVersion.CURRENT;
+        long ofBlocks =
+                blocks.isEmpty() ? ItemFormatVersion.CURRENT : blocks.getFirst().layout();
+        return swapped.isPresent() ? Math.max(ofBlocks, ItemFormatVersion.SWAPS) : ofBlocks;
     }
 
     @Override
@@ -272,7 +349,7 @@ public record LogSegment(
 
     public static LogSegment decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read(
-                "segment " + key.sortKey() + " of " + key.partitionKey(), item, ItemFormatVersion.SWAPS);
+                "segment " + key.sortKey() + " of " + key.partitionKey(), item, ItemFormatVersion.COMPRESSED_SEGMENT);
         long beginOffset = Long.parseLong(key.sortKey().substring(PREFIX.length()));
         try {
             return new LogSegment(
@@ -282,7 +359,7 @@ public record LogSegment(
                     attributes.number(SIZE),
                     attributes.number(NEWEST_OBJECT),
                     unpackBlocks(attributes, beginOffset),
-                    attributes.version() > ItemFormatVersion.NEWEST
+                    isSwapped(attributes)
                             ? Optional.of(new Swapped(attributes.number(FROM), attributes.number(OLDEST)))
                             : Optional.empty());
         } catch (IllegalArgumentException e) {
@@ -290,10 +367,19 @@ public record LogSegment(
         }
     }
 
+    /** Both merges and swaps write compressed segments, so their version does not tell. */
+    private static boolean isSwapped(AttributeReader attributes) {
+        if (attributes.version() == ItemFormatVersion.COMPRESSED_SEGMENT) {
+            return attributes.item().attribute(FROM).isPresent();
+        }
+        return attributes.version() > ItemFormatVersion.NEWEST;
+    }
+
     /**
      * Encodes the blocks. Stores the offset, position and timestamp of each block as differences from the previous
      * block, which need fewer bytes. In layout 3, the number of records follows. If it is not 0, two differences follow:
-     * from the block's largest timestamp down to that of its records, and from there down to their smallest.
+     * from the block's largest timestamp down to that of its records, and from there down to their smallest. In version 6,
+     * the stored size of the block comes last.
      */
     private Bytes packBlocks() {
         ByteBuffer buffer = ByteBuffer.allocate(blocks.size() * BLOCK_PACKED_SIZE_BYTES);
@@ -303,6 +389,7 @@ public record LogSegment(
             Varints.putUnsigned(buffer, block.position() - before.position());
             Varints.putSigned(buffer, block.maxTimestampMs() - before.maxTimestampMs());
             block.records().ifPresent(records -> pack(records, block.maxTimestampMs(), buffer));
+            block.storedBytes().ifPresent(size -> Varints.putUnsigned(buffer, size));
             before = block;
         }
         return Bytes.copyOf(buffer.flip());
@@ -330,6 +417,7 @@ public record LogSegment(
         List<Block> blocks = new ArrayList<>();
         Block before = new Block(beginOffset, 0, 0);
         boolean hasSummaries = attributes.version() > ItemFormatVersion.CURRENT;
+        boolean hasFrames = attributes.version() == ItemFormatVersion.COMPRESSED_SEGMENT;
         try {
             while (buffer.hasRemaining()) {
                 long baseOffset = before.baseOffset() + Varints.getUnsigned(buffer);
@@ -337,7 +425,9 @@ public record LogSegment(
                 long maxTimestampMs = before.maxTimestampMs() + Varints.getSigned(buffer);
                 Optional<RecordSummary> records =
                         hasSummaries ? Optional.of(unpackRecords(buffer, maxTimestampMs)) : Optional.empty();
-                before = new Block(baseOffset, position, maxTimestampMs, records);
+                OptionalInt storedBytes =
+                        hasFrames ? OptionalInt.of(Varints.getUnsignedInt(buffer)) : OptionalInt.empty();
+                before = new Block(baseOffset, position, maxTimestampMs, records, storedBytes);
                 blocks.add(before);
             }
         } catch (BufferUnderflowException e) {

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  *     the offset where the pages end ({@link Offsets#sealed}).
  * @param fencing values that an append checks, so that a stale append cannot commit
  * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
+ * @param savedBytes how much of that size the compression of segments has saved. Merges add to it, and retention
+ *     corrects it together with the size. It is not stored while it is 0.
  * @param producers the state of each idempotent producer, by producer id
  * @param layout the format version of the head. It is 3 from the partition's first {@link BatchReference.Run} on.
  */
@@ -33,6 +35,7 @@ public record PartitionHead(
         TimeIndexState timeIndex,
         Fencing fencing,
         long sizeBytes,
+        long savedBytes,
         Map<Long, ProducerState> producers,
         OpenTransactions transactions,
         long layout) {
@@ -52,6 +55,7 @@ public record PartitionHead(
     public static final AttributePath OFFLOADED_BELOW = AttributePath.of("parked");
     public static final AttributePath LEADER_TOKEN = AttributePath.of("lead");
     public static final AttributePath SIZE = AttributePath.of("bytes");
+    public static final AttributePath SAVED = AttributePath.of("saved");
 
     /**
      * Attribute that is set when the partition gets its first subscription. A change of the head triggers a delivery
@@ -139,7 +143,7 @@ public record PartitionHead(
             long sizeBytes,
             Map<Long, ProducerState> producers,
             OpenTransactions transactions) {
-        this(offsets, tail, timeIndex, fencing, sizeBytes, producers, transactions, BatchReference.layoutOf(tail));
+        this(offsets, tail, timeIndex, fencing, sizeBytes, 0, producers, transactions, BatchReference.layoutOf(tail));
     }
 
     /**
@@ -235,6 +239,11 @@ public record PartitionHead(
         return OpenTransactions.abortingPath(transaction);
     }
 
+    /** Returns how much space the batches of {@link #sizeBytes} take in the store. */
+    public long storedBytes() {
+        return Math.clamp(sizeBytes - savedBytes, 0, Math.max(0, sizeBytes));
+    }
+
     public long objectCutoffMs() {
         return fencing.objectCutoffMs();
     }
@@ -259,7 +268,7 @@ public record PartitionHead(
         OpenTransactions open = begun.map(transaction ->
                         transactions.with(transaction, state.newestOffset().orElseThrow()))
                 .orElse(transactions);
-        return new PartitionHead(offsets, tail, timeIndex, fencing, sizeBytes, states, open, layout);
+        return new PartitionHead(offsets, tail, timeIndex, fencing, sizeBytes, savedBytes, states, open, layout);
     }
 
     /** Returns the largest record timestamp, or -1 if there is none. Can be too high after records were deleted. */
@@ -291,6 +300,9 @@ public record PartitionHead(
         fencing.leaderToken().ifPresent(leaderToken -> item.set(LEADER_TOKEN, ItemValue.of(leaderToken)));
         if (offsets.erased() > 0) {
             item.set(ERASED, ItemValue.of(offsets.erased()));
+        }
+        if (savedBytes != 0) {
+            item.set(SAVED, ItemValue.of(savedBytes));
         }
         if (!offsets.dropped().ranges().isEmpty()) {
             item.set(DROPPED, encode(offsets.dropped()));
@@ -359,6 +371,7 @@ public record PartitionHead(
                         attributes.number(OFFLOADED_BELOW),
                         attributes.optionalText(LEADER_TOKEN)),
                 attributes.number(SIZE),
+                attributes.numberOrZero(SAVED.attribute()),
                 ProducerStateCodec.decode(attributes),
                 OpenTransactions.decode(attributes),
                 attributes.version());

@@ -3,6 +3,7 @@ package io.tidemark.layout;
 import io.tidemark.common.Bytes;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.function.LongPredicate;
  * that. Releases before 0.5.0 ignore places, and may drop them.
  */
 public sealed interface Places {
-    /** With at most this many bytes of references or spans, an entry costs one write unit. */
+    /** With at most this many bytes of references, or of spans and frames, an entry costs one write unit. */
     int MAX_PACKED_BYTES = 800;
 
     /** The references of a page from the entry's offset on, without gaps. Those of a long page end before the page. */
@@ -60,6 +61,7 @@ public sealed interface Places {
         private static final String FIRST_OFFSET = "first";
         private static final String OBJECT = "object";
         private static final String SPANS = "spans";
+        private static final String FRAMES = "frames";
 
         public InSegment {
             spans = List.copyOf(spans);
@@ -67,10 +69,11 @@ public sealed interface Places {
 
         /** Returns as many of the spans as fit into an entry, from the first on. */
         static InSegment of(LogSegment segment, List<Span> spans) {
-            ByteBuffer buffer = ByteBuffer.allocate(MAX_PACKED_BYTES);
+            // Each span takes at least one byte.
+            Packer packer = new Packer(Math.min(spans.size(), MAX_PACKED_BYTES));
             int count = 0;
-            for (; count < spans.size() && buffer.remaining() >= Span.MAX_PACKED_BYTES; count++) {
-                spans.get(count).packAfter(count == 0 ? Span.BEFORE_FIRST : spans.get(count - 1), buffer);
+            while (count < spans.size() && packer.hasRoomFor(spans.get(count))) {
+                packer.add(spans.get(count++));
             }
             return new InSegment(
                     segment.beginOffset(), segment.firstOffset(), segment.object(), spans.subList(0, count));
@@ -80,21 +83,24 @@ public sealed interface Places {
             return spans.getLast();
         }
 
+        public SegmentCompression compression() {
+            return last().frames().isPresent() ? SegmentCompression.ZSTD : SegmentCompression.NONE;
+        }
+
         public String objectKey(PartitionId partition) {
-            return LogSegment.objectKey(partition, object, firstOffset);
+            return LogSegment.objectKey(partition, object, firstOffset, compression());
         }
 
         private void encode(ItemBuilder item) {
-            ByteBuffer buffer = ByteBuffer.allocate(spans.size() * Span.MAX_PACKED_BYTES);
-            Span before = Span.BEFORE_FIRST;
-            for (Span span : spans) {
-                span.packAfter(before, buffer);
-                before = span;
-            }
+            Packer packer = new Packer(spans.size());
+            spans.forEach(packer::add);
             item.set(BEGIN_OFFSET, ItemValue.of(beginOffset))
                     .set(FIRST_OFFSET, ItemValue.of(firstOffset))
                     .set(OBJECT, ItemValue.of(object.bytes()))
-                    .set(SPANS, ItemValue.of(Bytes.copyOf(buffer.flip())));
+                    .set(SPANS, ItemValue.of(Bytes.copyOf(packer.spans.flip())));
+            if (compression() == SegmentCompression.ZSTD) {
+                item.set(FRAMES, ItemValue.of(Bytes.copyOf(packer.frames.flip())));
+            }
         }
 
         private static InSegment decode(AttributeReader attributes, LongPredicate isEnough) {
@@ -110,9 +116,54 @@ public sealed interface Places {
                         attributes.number(BEGIN_OFFSET),
                         attributes.number(FIRST_OFFSET),
                         new ObjectId(attributes.bytes(OBJECT)),
-                        spans);
+                        attributes.item().attribute(FRAMES).isPresent() ? withFrames(spans, attributes) : spans);
             } catch (BufferUnderflowException | IllegalArgumentException e) {
                 throw attributes.damaged(SPANS, "a list of spans in an object");
+            }
+        }
+
+        private static List<Span> withFrames(List<Span> spans, AttributeReader attributes) {
+            ByteBuffer buffer = attributes.bytes(FRAMES).asByteBuffer();
+            List<Span> framed = new ArrayList<>(spans.size());
+            Frames frames = Frames.NONE;
+            try {
+                for (Span span : spans) {
+                    if (span.position() >= frames.end()) {
+                        frames = Frames.unpackAfter(frames, buffer);
+                    }
+                    framed.add(span.in(frames));
+                }
+            } catch (BufferUnderflowException | IllegalArgumentException e) {
+                throw attributes.damaged(FRAMES, "a list of the frames around its spans");
+            }
+            return framed;
+        }
+
+        /** Encodes spans, and apart from them their frames. Spans that share a frame store it once. */
+        private static final class Packer {
+            private final ByteBuffer spans;
+            private final ByteBuffer frames;
+            private Span lastSpan = Span.BEFORE_FIRST;
+            private Frames lastFrames = Frames.NONE;
+
+            Packer(int maxSpans) {
+                this.spans = ByteBuffer.allocate(maxSpans * Span.MAX_PACKED_BYTES);
+                this.frames = ByteBuffer.allocate(maxSpans * Frames.MAX_PACKED_BYTES);
+            }
+
+            boolean hasRoomFor(Span span) {
+                int needed = Span.MAX_PACKED_BYTES + (span.frames().isPresent() ? Frames.MAX_PACKED_BYTES : 0);
+                return spans.position() + frames.position() + needed <= MAX_PACKED_BYTES;
+            }
+
+            void add(Span span) {
+                span.packAfter(lastSpan, spans);
+                lastSpan = span;
+                Frames around = span.frames().orElse(lastFrames);
+                if (!around.equals(lastFrames)) {
+                    around.packAfter(lastFrames, frames);
+                    lastFrames = around;
+                }
             }
         }
     }

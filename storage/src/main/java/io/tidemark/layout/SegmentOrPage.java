@@ -14,7 +14,13 @@ public sealed interface SegmentOrPage permits LogSegment, BatchReferencePage {
 
     long lastOffset();
 
+    /** Returns the size of the batches, as clients get them. */
     long sizeBytes();
+
+    /** Returns how much space the batches take in the store. */
+    default long storedBytes() {
+        return sizeBytes();
+    }
 
     /** Returns the largest record timestamp, or {@link #NO_TIMESTAMP}. */
     long maxTimestampMs();

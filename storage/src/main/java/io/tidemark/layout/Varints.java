@@ -9,6 +9,9 @@ import java.nio.ByteBuffer;
 public final class Varints {
     public static final int MAX_SIZE_BYTES = 10;
 
+    /** The largest size of an {@code int} that is not negative. */
+    static final int MAX_INT_SIZE_BYTES = 5;
+
     private Varints() {}
 
     public static void putUnsigned(ByteBuffer buffer, long number) {

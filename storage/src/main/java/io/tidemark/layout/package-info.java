@@ -3,8 +3,8 @@
  *
  * <p>All items are in one DynamoDB table, and all large objects are in one S3 bucket. The key of an item has two parts:
  * partition key and sort key. Numbers in sort keys have 20 digits, so that the keys sort in the order of the numbers.
- * Each item contains its format version in the attribute {@code v}. Heads, pages and segments can have the
- * versions 2 and 3, and all other items have version 2. This release rejects items with another version.
+ * Each item contains its format version in the attribute {@code v}. It is the oldest layout that describes
+ * the item ({@link io.tidemark.layout.ItemFormatVersion}). This release rejects items with a version that it does not know.
  *
  * <table>
  * <caption>Items ("same" means the partition key of the row above)</caption>
@@ -62,7 +62,8 @@
  * batches, is in this object. A small object is stored as an item ({@link io.tidemark.layout.SmallObjectItem}).
  *
  * <p>The object {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log} contains many batches of one
- * partition, one after the other ({@link io.tidemark.layout.LogSegment}).
+ * partition, one after the other ({@link io.tidemark.layout.LogSegment}). If its key ends in {@code .log.zst}, it has them
+ * as zstd frames ({@link io.tidemark.layout.Frames}).
  */
 @NullMarked
 package io.tidemark.layout;

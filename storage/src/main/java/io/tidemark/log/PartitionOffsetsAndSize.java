@@ -6,11 +6,15 @@ import io.tidemark.layout.PartitionHead;
  * The offsets and the size of a partition.
  *
  * @param sizeBytes total size of all batches. It can be too high, because compaction does not reduce this value.
+ * @param storedBytes how much space these batches take in the store, where segments can be compressed
  * @param hasErasures whether the partition has ever had an order to erase the history of a key
  */
-public record PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes, boolean hasErasures) {
+public record PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes, long storedBytes, boolean hasErasures) {
     static PartitionOffsetsAndSize of(PartitionHead head) {
         return new PartitionOffsetsAndSize(
-                PartitionOffsets.of(head), head.sizeBytes(), head.offsets().erased() > 0);
+                PartitionOffsets.of(head),
+                head.sizeBytes(),
+                head.storedBytes(),
+                head.offsets().erased() > 0);
     }
 }

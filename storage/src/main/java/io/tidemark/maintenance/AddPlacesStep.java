@@ -1,6 +1,7 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.concurrent.Lanes;
+import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.Places;
 import io.tidemark.layout.PlacesCursor;
@@ -12,7 +13,9 @@ import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,11 +103,13 @@ final class AddPlacesStep implements MaintenanceStep {
     static void addPlaces(
             MaintenanceStepInput job, LogSegment segment, TimeIndexEntryMerger entries, BatchLoader loader) {
         try {
-            SpanCollector spans = new SpanCollector();
+            Map<Integer, Frames> framesByEnd = new LinkedHashMap<>();
+            SpanCollector spans = new SpanCollector(framesByEnd::containsKey);
             for (List<BatchByteRange> chunk : BatchLoader.chunks(job.partition(), List.of(segment), 0)) {
-                loader.load(chunk).forEach(spans::add);
+                loader.loadWithFrames(chunk, frame -> framesByEnd.put(frame.end(), frame))
+                        .forEach(spans::add);
             }
-            entries.mergeWithPlaces(spans.finish());
+            entries.mergeWithPlaces(spans.finish(List.copyOf(framesByEnd.values())));
         } catch (CorruptBatchException | StalePartitionHeadException e) {
             // Its entries stay as they are. Otherwise each run would fail here, and no later segment would get places.
             LOG.warn(

@@ -125,7 +125,8 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
 
         private MaintenanceStepResult pass(List<Order> orders) {
             long sinceMs = nowMs();
-            SegmentSwapper swapper = SegmentSwapper.open(items, objects, environment, partition);
+            SegmentSwapper swapper = SegmentSwapper.open(
+                    items, objects, environment, partition, job.topic().config().segmentCompression());
             Map<Bytes, Long> keys = new HashMap<>();
             List<Order> missing = readKeys(orders, keys);
             if (!missing.isEmpty()) {
@@ -226,7 +227,8 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
 
         /** Handles those that share the segment of the first. */
         private MaintenanceStepResult removeTombstones(List<Order> expired) {
-            SegmentSwapper swapper = SegmentSwapper.open(items, objects, environment, partition);
+            SegmentSwapper swapper = SegmentSwapper.open(
+                    items, objects, environment, partition, job.topic().config().segmentCompression());
             LogSegment segment = segments(expired.get(0).offset(), expired).next();
             Map<Long, Order> inside = expired.stream()
                     .filter(order -> order.offset() <= segment.lastOffset())

@@ -101,7 +101,7 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
             segment.or(() -> commit.storeAfterReservation(empty, environment.random()))
                     .ifPresent(stored -> {
                         if (stored.lastOffset() < head.offsets().high()) {
-                            commit.commit(stored);
+                            commit.commit(stored, head);
                         } else {
                             heads.update(partition, head.dropUpTo(stored.lastOffset() + 1));
                         }

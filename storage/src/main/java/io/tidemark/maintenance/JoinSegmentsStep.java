@@ -92,7 +92,12 @@ final class JoinSegmentsStep implements MaintenanceStep {
         Work(MaintenanceStepInput job) {
             this.job = job;
             this.offsets = job.head().offsets();
-            this.swapper = SegmentSwapper.open(items, objects, environment, job.partition());
+            this.swapper = SegmentSwapper.open(
+                    items,
+                    objects,
+                    environment,
+                    job.partition(),
+                    job.topic().config().segmentCompression());
             this.state = swapper.state();
         }
 

@@ -62,14 +62,23 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
                 : Optional.of(segment);
     }
 
-    /** Makes a stored segment a part of the log, and returns the new head. Returns empty if another merge was faster. */
-    public Optional<PartitionHead> commit(LogSegment segment) {
-        ItemUpdate update = ItemUpdate.builder()
+    /**
+     * Makes a stored segment a part of the log, and returns the new head. Returns empty if another merge was faster.
+     *
+     * @param before a head whose segments end where this one begins
+     */
+    public Optional<PartitionHead> commit(LogSegment segment, PartitionHead before) {
+        ItemUpdate.Builder update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(PartitionHead.MERGED, ItemValue.of(segment.beginOffset())))
-                .set(PartitionHead.MERGED, ItemValue.of(segment.lastOffset() + 1))
-                .build();
-        return new PartitionHeadStore(items).update(partition, update)
+                .set(PartitionHead.MERGED, ItemValue.of(segment.lastOffset() + 1));
+        long savedBytes = segment.sizeBytes() - segment.storedBytes();
+        if (savedBytes != 0) {
+            // An update cannot add to an attribute that may be absent. The condition keeps other merges out. If
+            // retention corrects the number in between, its next correction repairs it.
+            update.set(PartitionHead.SAVED, ItemValue.of(before.savedBytes() + savedBytes));
+        }
+        return new PartitionHeadStore(items).update(partition, update.build())
                         instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                 ? Optional.of(applied.item())
                 : Optional.empty();

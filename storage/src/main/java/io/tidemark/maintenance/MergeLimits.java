@@ -1,6 +1,7 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.LogSegment;
+import io.tidemark.maintenance.compaction.SegmentWriter;
 
 /**
  * How much memory and disk space a merge may use.
@@ -40,6 +41,9 @@ record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps, int 
     static long needBytes(MergePlan plan, boolean isLocal) {
         return (long) plan.references() * REFERENCE_BYTES
                 + SpanCollector.heapBytes(plan.sizeBytes())
-                + (isLocal ? 0 : Math.min(plan.sizeBytes(), UPLOAD_PART_BYTES));
+                + SegmentWriter.heapBytes(
+                        plan.sizeBytes(),
+                        isLocal ? 0 : UPLOAD_PART_BYTES,
+                        plan.job().topic().config().segmentCompression());
     }
 }

@@ -190,7 +190,7 @@ final class MergePagesStep {
 
     private MaintenanceStepResult commit(MergePlan plan, LogSegment segment, Optional<List<Span>> spans) {
         MaintenanceStepInput job = plan.job();
-        Optional<PartitionHead> head = new MergeCommit(items, job.partition()).commit(segment);
+        Optional<PartitionHead> head = new MergeCommit(items, job.partition()).commit(segment, job.head());
         if (head.isEmpty()) {
             return OVERTAKEN;
         }

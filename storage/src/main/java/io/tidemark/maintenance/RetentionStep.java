@@ -64,21 +64,31 @@ final class RetentionStep implements MaintenanceStep {
         PartitionHead head = job.head();
         long correction = plan.remainingBytes() - head.sizeBytes();
         if (plan.low() > head.offsets().low()) {
-            return Optional.of(
-                    commit(job, LogStartUpdateBuilder.move(head, plan.low()).add(PartitionHead.SIZE, correction)));
+            ItemUpdate.Builder update =
+                    LogStartUpdateBuilder.move(head, plan.low()).add(PartitionHead.SIZE, correction);
+            correctSavedBytes(update, head, plan);
+            return Optional.of(commit(job, update));
         }
-        return correction == 0 ? Optional.empty() : correctSize(job, plan.remainingBytes());
+        return correction == 0 ? Optional.empty() : correctSize(job, plan);
+    }
+
+    private static void correctSavedBytes(
+            ItemUpdate.Builder update, PartitionHead head, RetentionPlanner.SizePlan plan) {
+        if (plan.savedBytes() != head.savedBytes()) {
+            update.set(PartitionHead.SAVED, ItemValue.of(plan.savedBytes()));
+        }
     }
 
     /** Corrects the log size in the head. Uses compare-and-set, so that a concurrent size change is not overwritten. */
-    private Optional<MaintenanceStepResult> correctSize(MaintenanceStepInput job, long sizeBytes) {
-        ItemUpdate update = ItemUpdate.builder()
+    private Optional<MaintenanceStepResult> correctSize(MaintenanceStepInput job, RetentionPlanner.SizePlan plan) {
+        ItemUpdate.Builder update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(
                         PartitionHead.SIZE, ItemValue.of(job.head().sizeBytes())))
-                .set(PartitionHead.SIZE, ItemValue.of(sizeBytes))
-                .build();
-        return heads.update(job.partition(), update) instanceof ConditionalWriteResult.Applied<PartitionHead> applied
+                .set(PartitionHead.SIZE, ItemValue.of(plan.remainingBytes()));
+        correctSavedBytes(update, job.head(), plan);
+        return heads.update(job.partition(), update.build())
+                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                 ? Optional.of(new MaintenanceStepResult.Done(applied.item(), true))
                 : Optional.empty();
     }

@@ -24,7 +24,7 @@ final class SegmentDraft implements AutoCloseable {
     private final MergePlan plan;
     private final ObjectStore objects;
     private final ObjectId object;
-    private final SpanCollector spans = new SpanCollector();
+    private final SpanCollector spans = new SpanCollector(position -> writer().endsFrameAt(position));
     private List<BatchReferenceWithOffset> references;
     private int copied;
     private Optional<SegmentWriter> writer = Optional.empty();
@@ -71,7 +71,12 @@ final class SegmentDraft implements AutoCloseable {
             MaintenanceStepInput job = plan.job();
             long firstOffset = references.get(0).baseOffset();
             writer = Optional.of(new SegmentWriter(
-                    objects, job.partition(), job.head().offsets().merged(), firstOffset, object));
+                    objects,
+                    job.partition(),
+                    job.head().offsets().merged(),
+                    firstOffset,
+                    object,
+                    job.topic().config().segmentCompression()));
         }
         return writer.orElseThrow();
     }
@@ -118,7 +123,7 @@ final class SegmentDraft implements AutoCloseable {
 
     /** Returns the spans of a stored segment. Returns empty if another merge has written its object. */
     Optional<List<Span>> spansOf(LogSegment stored) {
-        return stored.object().equals(object) ? Optional.of(spans.finish()) : Optional.empty();
+        return stored.object().equals(object) ? Optional.of(spans.finish(writer().frames())) : Optional.empty();
     }
 
     @Override

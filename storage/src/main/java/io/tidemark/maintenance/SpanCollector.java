@@ -1,20 +1,31 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.layout.Frames;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.Span;
 import io.tidemark.record.StoredBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
-/** Divides the batches of a segment into {@link Span}s, and keeps those that raise its largest timestamp. */
+/**
+ * Divides the batches of a segment into {@link Span}s, and keeps those that raise its largest timestamp. A span ends
+ * with its frame, so that a lookup downloads only one.
+ */
 final class SpanCollector {
     /** A span and its slot in the list. */
     private static final int SPAN_HEAP_BYTES = 56;
 
+    private final IntPredicate endsFrameAt;
     private final List<Span> rising = new ArrayList<>();
     private Optional<Span> current = Optional.empty();
     private long maxTimestampMs = SegmentOrPage.NO_TIMESTAMP;
+
+    /** @param endsFrameAt must know the frames up to each batch that is added */
+    SpanCollector(IntPredicate endsFrameAt) {
+        this.endsFrameAt = endsFrameAt;
+    }
 
     /** Returns the most memory that the spans of a segment need. Two neighbours are too large to be one span. */
     static long heapBytes(long segmentBytes) {
@@ -36,10 +47,10 @@ final class SpanCollector {
         current = Optional.of(joined.orElse(next));
     }
 
-    private static Optional<Span> join(Span span, Span next) {
+    private Optional<Span> join(Span span, Span next) {
         int sizeBytes = span.sizeBytes() + next.sizeBytes();
         long maxMs = Math.max(span.maxTimestampMs(), next.maxTimestampMs());
-        return sizeBytes > Span.MAX_JOINED_BYTES
+        return sizeBytes > Span.MAX_JOINED_BYTES || endsFrameAt.test(next.position())
                 ? Optional.empty()
                 : Optional.of(new Span(span.baseOffset(), next.lastOffset(), span.position(), sizeBytes, maxMs));
     }
@@ -51,9 +62,19 @@ final class SpanCollector {
         });
     }
 
-    /** Returns the result. Call it after the last batch. */
-    List<Span> finish() {
+    /**
+     * Returns the result. Call it after the last batch.
+     *
+     * @param frames each frame of the object, in their order; none if it is plain
+     */
+    List<Span> finish(List<Frames> frames) {
         keepCurrentIfRising();
+        int next = 0;
+        for (Frames frame : frames) {
+            for (; next < rising.size() && rising.get(next).position() < frame.end(); next++) {
+                rising.set(next, rising.get(next).in(frame));
+            }
+        }
         return rising;
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.partition;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
+import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.RecordSummary;
 import io.tidemark.layout.SegmentOrPage;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * The smallest unit in which the log is read: a single batch, a run of batches, a block of batches in a segment, or a
  * transaction marker.
  *
+ * @param sizeBytes the size of the batches, also if they are stored compressed
  * @param lastOffset end of the range, inclusive. Compaction may have removed the record at this offset.
  * @param records describes the records without the markers; empty for a block of layout 2
  * @param maxTimestampMs upper bound for the record timestamps, not always exact after compaction; -1 if no record has a
@@ -37,9 +39,11 @@ public record BatchByteRange(
         /**
          * The bytes are in an object.
          *
-         * @param position position of the first byte in the object
+         * @param position position of the first byte in the object; in a compressed one, after decompression
+         * @param frames the frames that contain the bytes; empty if the object is not compressed
          */
-        record Stored(String objectKey, long position, ContentKind content) implements BatchSource {}
+        record Stored(String objectKey, long position, ContentKind content, Optional<Frames> frames)
+                implements BatchSource {}
 
         /** A transaction marker. Markers are not stored in objects; their bytes are built on demand. */
         record GeneratedMarker(TransactionMarker marker) implements BatchSource {}
@@ -93,7 +97,10 @@ public record BatchByteRange(
         if (reference instanceof BatchReference.InObject batch) {
             boolean isRun = batch instanceof BatchReference.Run run && run.hasSeveralBatches();
             return new BatchSource.Stored(
-                    batch.object().objectKey(), batch.position(), isRun ? ContentKind.RUN : ContentKind.BATCH);
+                    batch.object().objectKey(),
+                    batch.position(),
+                    isRun ? ContentKind.RUN : ContentKind.BATCH,
+                    Optional.empty());
         }
         return new BatchSource.GeneratedMarker(((BatchReference.Marker) reference).content());
     }
@@ -102,13 +109,14 @@ public record BatchByteRange(
         List<LogSegment.Block> blocks = segment.blocks();
         List<BatchByteRange> ranges = new ArrayList<>(blocks.size());
         String objectKey = segment.objectKey(partition);
+        List<Optional<Frames>> frames = segment.framesOfBlocks();
         for (int i = 0; i < blocks.size(); i++) {
             LogSegment.Block block = blocks.get(i);
             boolean isLast = i + 1 == blocks.size();
             long end = isLast ? segment.sizeBytes() : blocks.get(i + 1).position();
             long lastOffset = isLast ? segment.lastOffset() : blocks.get(i + 1).baseOffset() - 1;
             ranges.add(new BatchByteRange(
-                    new BatchSource.Stored(objectKey, block.position(), ContentKind.BLOCK),
+                    new BatchSource.Stored(objectKey, block.position(), ContentKind.BLOCK, frames.get(i)),
                     Math.toIntExact(end - block.position()),
                     block.baseOffset(),
                     lastOffset,
@@ -121,7 +129,7 @@ public record BatchByteRange(
     /** Returns a span of a segment as a range. It is read like a small block. */
     static BatchByteRange of(String objectKey, Span span) {
         return new BatchByteRange(
-                new BatchSource.Stored(objectKey, span.position(), ContentKind.BLOCK),
+                new BatchSource.Stored(objectKey, span.position(), ContentKind.BLOCK, span.frames()),
                 span.sizeBytes(),
                 span.baseOffset(),
                 span.lastOffset(),
@@ -129,11 +137,29 @@ public record BatchByteRange(
                 span.maxTimestampMs());
     }
 
-    /** Returns where the bytes are; empty for a marker outside of a segment. */
+    /**
+     * Returns the stored bytes that a read needs; empty for a marker outside of a segment. In a compressed segment, these
+     * are whole frames, even if the range is only a part of them.
+     */
     public Optional<ObjectRange> inObject() {
         return source instanceof BatchSource.Stored stored
-                ? Optional.of(new ObjectRange(stored.objectKey(), stored.position(), sizeBytes))
+                ? Optional.of(new ObjectRange(stored.objectKey(), storedPosition(stored), storedBytes()))
                 : Optional.empty();
+    }
+
+    private static long storedPosition(BatchSource.Stored stored) {
+        return stored.frames().isPresent() ? stored.frames().get().storedPosition() : stored.position();
+    }
+
+    /** Returns how many bytes a read of this range takes from the store. */
+    public int storedBytes() {
+        Optional<Frames> frames = frames();
+        return frames.isPresent() ? frames.get().storedBytes() : sizeBytes;
+    }
+
+    /** Returns the frames that contain this range, if it is in a compressed segment. */
+    Optional<Frames> frames() {
+        return source instanceof BatchSource.Stored stored ? stored.frames() : Optional.empty();
     }
 
     public static List<ObjectRange> inObjects(List<BatchByteRange> ranges) {
@@ -180,7 +206,8 @@ public record BatchByteRange(
             return this;
         }
         BatchSource.Stored whole = (BatchSource.Stored) source;
-        BatchSource cut = new BatchSource.Stored(whole.objectKey(), whole.position(), ContentKind.CUT_BLOCK);
+        BatchSource cut =
+                new BatchSource.Stored(whole.objectKey(), whole.position(), ContentKind.CUT_BLOCK, whole.frames());
         return new BatchByteRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, records, maxTimestampMs);
     }
 
@@ -192,6 +219,6 @@ public record BatchByteRange(
         return source instanceof BatchSource.Stored here
                 && next.source instanceof BatchSource.Stored there
                 && here.objectKey().equals(there.objectKey())
-                && here.position() + sizeBytes == there.position();
+                && storedPosition(here) + storedBytes() == storedPosition(there);
     }
 }

@@ -2,10 +2,13 @@ package io.tidemark.partition;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.layout.Frames;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.partition.BatchByteRange.BatchSource;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.FrameCodec;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
@@ -15,10 +18,16 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/** Reads batches from their objects, and checks the length, checksum and offsets of each batch. Thread-safe. */
+/**
+ * Reads batches from their objects, decompresses the frames of compressed segments, and checks the length, checksum and
+ * offsets of each batch. Thread-safe.
+ */
 public final class BatchLoader {
     /** Approximate maximum size of one ranged GET. Larger reads are split into parallel requests. */
     private static final int RANGE_SIZE_BYTES = 1 << 20;
@@ -76,12 +85,16 @@ public final class BatchLoader {
         return chunks(ranges, Function.identity(), CHUNK_SIZE_BYTES);
     }
 
-    /** Splits a list into parts whose ranges have at most {@code maxBytes} together, or that have one element. */
+    /**
+     * Splits a list into parts whose ranges have at most {@code maxBytes} together, or that have one element. A span
+     * counts with its download if that is larger.
+     */
     static <T> List<List<T>> chunks(List<T> elements, Function<T, BatchByteRange> rangeOf, int maxBytes) {
         List<List<T>> chunks = new ArrayList<>();
         long sizeBytes = 0;
         for (T element : elements) {
-            int added = rangeOf.apply(element).sizeBytes();
+            BatchByteRange range = rangeOf.apply(element);
+            int added = Math.max(range.sizeBytes(), range.storedBytes());
             sizeBytes += added;
             if (chunks.isEmpty() || sizeBytes > maxBytes) {
                 chunks.add(new ArrayList<>());
@@ -120,6 +133,23 @@ public final class BatchLoader {
 
     /** Works like {@link #load(List, ByteBuffer)}, but returns a list of batches for each range. */
     public List<List<StoredBatch>> loadEach(List<BatchByteRange> ranges, ByteBuffer target) {
+        return loadEach(ranges, target, (_, _) -> {});
+    }
+
+    /** Works like {@link #load(List)} for whole blocks, and passes on each single frame that they have. */
+    public List<StoredBatch> loadWithFrames(List<BatchByteRange> blocks, Consumer<Frames> eachFrame) {
+        List<StoredBatch> batches = new ArrayList<>();
+        loadEach(
+                        blocks,
+                        ByteBuffer.allocate(sizeBytes(blocks)),
+                        (frames, stored) -> frames.split(stored).forEach(eachFrame))
+                .forEach(batches::addAll);
+        return batches;
+    }
+
+    /** @param afterDecompression gets the frames of each compressed range, and their stored bytes */
+    private List<List<StoredBatch>> loadEach(
+            List<BatchByteRange> ranges, ByteBuffer target, BiConsumer<Frames, Bytes> afterDecompression) {
         List<List<BatchByteRange>> groups =
                 !objects.isLocal() && ranges.stream().anyMatch(isDownloaded)
                         ? ranges.stream().map(List::of).toList()
@@ -133,11 +163,10 @@ public final class BatchLoader {
         for (List<BatchByteRange> group : groups) {
             ByteBuffer part = target.slice(position, sizeBytes(group));
             position += part.capacity();
-            try {
-                read(group.get(0), downloads, part);
-            } catch (CorruptBatchException e) {
-                // A store on this machine checks its objects itself, but knows no offsets.
-                throw e.at(group.get(0).baseOffset());
+            if (group.get(0).frames().isPresent()) {
+                decompressAll(group, readFrames(group, downloads), part, afterDecompression);
+            } else {
+                readPlain(group.get(0), downloads, part);
             }
             part.flip();
             for (BatchByteRange range : group) {
@@ -158,28 +187,86 @@ public final class BatchLoader {
     private Iterator<Optional<Bytes>> download(List<List<BatchByteRange>> groups) {
         List<ObjectRange> objectRanges = new ArrayList<>(groups.size());
         for (List<BatchByteRange> group : groups) {
-            if (group.get(0).source() instanceof BatchSource.Stored source) {
-                objectRanges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
-            }
+            inObject(group).ifPresent(objectRanges::add);
         }
         return downloader.apply(objectRanges).iterator();
     }
 
-    private void read(BatchByteRange first, Optional<Iterator<Optional<Bytes>>> downloads, ByteBuffer target) {
+    private static Optional<ObjectRange> inObject(List<BatchByteRange> group) {
+        return group.get(0).inObject().map(first -> new ObjectRange(first.key(), first.position(), storedBytes(group)));
+    }
+
+    private void readPlain(BatchByteRange first, Optional<Iterator<Optional<Bytes>>> downloads, ByteBuffer target) {
         BatchSource source = first.source();
         if (!(source instanceof BatchSource.Stored stored)) {
             target.put(((BatchSource.GeneratedMarker) source).marker().bytes().asByteBuffer());
         } else if (downloads.isPresent()) {
-            Bytes content = downloads.get().next().orElseThrow(() -> gone(stored, first.baseOffset()));
+            Bytes content = downloads.get().next().orElseThrow(() -> gone(stored.objectKey(), first.baseOffset()));
             target.put(content.asByteBuffer());
-        } else if (!objects.readInto(stored.objectKey(), stored.position(), target)) {
-            throw gone(stored, first.baseOffset());
+        } else {
+            boolean exists = readLocally(first, () -> objects.readInto(stored.objectKey(), stored.position(), target));
+            if (!exists) {
+                throw gone(stored.objectKey(), first.baseOffset());
+            }
         }
     }
 
-    private StalePartitionHeadException gone(BatchSource.Stored source, long offset) {
-        String message = "object " + source.objectKey() + " is gone";
-        return objects.describeLoss(source.objectKey())
+    private Bytes readFrames(List<BatchByteRange> group, Optional<Iterator<Optional<Bytes>>> downloads) {
+        ObjectRange stored = inObject(group).orElseThrow();
+        Optional<Bytes> content = downloads.isPresent()
+                ? downloads.get().next()
+                : readLocally(group.get(0), () -> objects.get(stored.key(), stored.position(), stored.length()));
+        return content.orElseThrow(() -> gone(stored.key(), group.get(0).baseOffset()));
+    }
+
+    /** A store on this machine checks its objects itself, but knows no offsets. */
+    private static <T> T readLocally(BatchByteRange first, Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (CorruptBatchException e) {
+            throw e.at(first.baseOffset());
+        }
+    }
+
+    private static void decompressAll(
+            List<BatchByteRange> group, Bytes stored, ByteBuffer target, BiConsumer<Frames, Bytes> afterDecompression) {
+        int position = 0;
+        for (BatchByteRange range : group) {
+            Frames frames = range.frames().orElseThrow();
+            Bytes own = stored.part(position, frames.storedBytes());
+            position += frames.storedBytes();
+            try {
+                if (own.size() < frames.storedBytes()) {
+                    throw damaged("its object ends early");
+                }
+                decompress(range, frames, own, target);
+                afterDecompression.accept(frames, own);
+            } catch (CorruptBatchException e) {
+                throw withSource(range, e).at(range.baseOffset());
+            }
+        }
+    }
+
+    /** Adds the bytes of the range to the target. The size in the item decides about memory, never that in a frame. */
+    private static void decompress(BatchByteRange range, Frames frames, Bytes stored, ByteBuffer target) {
+        if (range.sizeBytes() == frames.sizeBytes()) {
+            FrameCodec.decompress(stored, target.slice(target.position(), range.sizeBytes()));
+            target.position(target.position() + range.sizeBytes());
+            return;
+        }
+        // A span or a cut block is only a part of its frames, and the caller has memory only for that part.
+        int start = (int) (((BatchSource.Stored) range.source()).position() - frames.position());
+        try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
+            memory.growTo(frames.sizeBytes());
+            byte[] content = new byte[frames.sizeBytes()];
+            FrameCodec.decompress(stored, ByteBuffer.wrap(content));
+            target.put(content, start, range.sizeBytes());
+        }
+    }
+
+    private StalePartitionHeadException gone(String objectKey, long offset) {
+        String message = "object " + objectKey + " is gone";
+        return objects.describeLoss(objectKey)
                 .map(loss -> new StalePartitionHeadException(
                         message, new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, loss).at(offset)))
                 .orElseGet(() -> new StalePartitionHeadException(message).at(offset));
@@ -193,11 +280,11 @@ public final class BatchLoader {
         List<List<BatchByteRange>> groups = new ArrayList<>();
         for (int from = 0; from < ranges.size(); ) {
             int to = from + 1;
-            int sizeBytes = ranges.get(from).sizeBytes();
+            int storedBytes = ranges.get(from).storedBytes();
             while (to < ranges.size()
-                    && sizeBytes < RANGE_SIZE_BYTES
+                    && storedBytes < RANGE_SIZE_BYTES
                     && ranges.get(to - 1).isFollowedBy(ranges.get(to))) {
-                sizeBytes += ranges.get(to).sizeBytes();
+                storedBytes += ranges.get(to).storedBytes();
                 to++;
             }
             groups.add(ranges.subList(from, to));
@@ -213,6 +300,19 @@ public final class BatchLoader {
             sizeBytes += range.sizeBytes();
         }
         return sizeBytes;
+    }
+
+    private static int storedBytes(List<BatchByteRange> ranges) {
+        int storedBytes = 0;
+        for (BatchByteRange range : ranges) {
+            storedBytes += range.storedBytes();
+        }
+        return storedBytes;
+    }
+
+    /** Returns the memory that {@link #load(List)} needs: for the download, and for the batches. */
+    public static long memoryBytes(List<BatchByteRange> ranges) {
+        return (long) storedBytes(ranges) + sizeBytes(ranges);
     }
 
     /**

@@ -270,8 +270,7 @@ public final class PartitionSnapshot {
      * threads hold large batches, because a request reads many partitions at once.
      */
     public <T> T read(List<BatchByteRange> ranges, Function<List<StoredBatch>, T> reader) {
-        // A download is copied once.
-        return WorkMemory.PROCESS.call(2L * BatchLoader.sizeBytes(ranges), () -> reader.apply(loader.load(ranges)));
+        return WorkMemory.PROCESS.call(BatchLoader.memoryBytes(ranges), () -> reader.apply(loader.load(ranges)));
     }
 
     /**

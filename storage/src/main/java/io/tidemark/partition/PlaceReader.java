@@ -56,9 +56,9 @@ record PlaceReader(ItemStore items, BatchLoader loader, Executor executor) {
         List<BatchByteRange> ranges = new ArrayList<>(places.size());
         places.forEach(place -> ranges.add(place.range()));
         int sizeBytes = BatchLoader.sizeBytes(ranges);
-        // A download is copied once.
         return WorkMemory.PROCESS.call(
-                2L * sizeBytes, () -> matchesIn(places, loader.loadEach(ranges, ByteBuffer.allocate(sizeBytes))));
+                BatchLoader.memoryBytes(ranges),
+                () -> matchesIn(places, loader.loadEach(ranges, ByteBuffer.allocate(sizeBytes))));
     }
 
     private static List<Optional<OffsetAndTimestamp>> matchesIn(List<Place> places, List<List<StoredBatch>> batches) {

@@ -40,11 +40,14 @@ public final class RetentionPlanner {
      */
     public record TimePlan(long low, Optional<Instant> next, boolean isHeld, Optional<SegmentOrPage> oldest) {}
 
-    /** @param remainingBytes the exact size of the log from the new log start on */
-    public record SizePlan(long low, long remainingBytes, boolean isHeld) {}
+    /**
+     * @param remainingBytes the exact size of the log from the new log start on
+     * @param savedBytes how much of that size the compression of segments saves
+     */
+    public record SizePlan(long low, long remainingBytes, long savedBytes, boolean isHeld) {}
 
     /** A {@link SegmentOrPage} without its large fields, to save memory. */
-    private record PartSize(long lastOffset, long sizeBytes, long appendedMs) {}
+    private record PartSize(long lastOffset, long sizeBytes, long savedBytes, long appendedMs) {}
 
     public RetentionPlanner(ItemStore items, PartitionId partition, PartitionHead head, TopicConfig config, Hold hold) {
         this.items = items;
@@ -100,9 +103,13 @@ public final class RetentionPlanner {
     private SizePlan bySize(long from, long limitBytes) {
         List<PartSize> parts = new ArrayList<>();
         partsFrom(from)
-                .forEachRemaining(
-                        part -> parts.add(new PartSize(part.lastOffset(), part.sizeBytes(), part.newestObjectMs())));
+                .forEachRemaining(part -> parts.add(new PartSize(
+                        part.lastOffset(),
+                        part.sizeBytes(),
+                        part.sizeBytes() - part.storedBytes(),
+                        part.newestObjectMs())));
         long remainingBytes = parts.stream().mapToLong(PartSize::sizeBytes).sum();
+        long savedBytes = parts.stream().mapToLong(PartSize::savedBytes).sum();
         long low = from;
         // A part became due with the append that brought the bytes after it to the limit.
         int filling = -1;
@@ -114,12 +121,13 @@ public final class RetentionPlanner {
                 bytesAfter += parts.get(++filling).sizeBytes();
             }
             if (hold.keeps(part.lastOffset(), parts.get(filling).appendedMs())) {
-                return new SizePlan(low, remainingBytes, true);
+                return new SizePlan(low, remainingBytes, savedBytes, true);
             }
             remainingBytes -= part.sizeBytes();
+            savedBytes -= part.savedBytes();
             low = part.lastOffset() + 1;
         }
-        return new SizePlan(low, remainingBytes, false);
+        return new SizePlan(low, remainingBytes, savedBytes, false);
     }
 
     private LogIterator<SegmentOrPage> partsFrom(long offset) {

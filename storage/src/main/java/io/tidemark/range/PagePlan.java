@@ -43,28 +43,32 @@ final class PagePlan {
     /**
      * @param scanners in the order of their partitions
      * @param roomBytes the memory for new downloads
-     * @param budgetBytes limits the ranges that are downloaded but not yet read
+     * @param budgetBytes limits the batches of the ranges that are downloaded but not yet read
+     * @param aheadBytes limits the stored bytes of these ranges
      */
     PagePlan(
             RangeQuery query,
             List<PartitionScanner> scanners,
             Forecast.Demand demand,
             long roomBytes,
-            long budgetBytes) {
+            long budgetBytes,
+            long aheadBytes) {
         this.query = query;
         this.demand = demand;
         scanners.forEach(this::addPartsOf);
         parts.sort(Comparator.comparingDouble(Part::due));
         long memory = 0;
         long read = 0;
+        long stored = 0;
         for (Part part : parts.subList(0, countNeeded())) {
-            if (memory >= roomBytes || read >= budgetBytes) {
+            if (memory >= roomBytes || read >= budgetBytes || stored >= aheadBytes) {
                 break;
             }
             read += part.range().map(BatchByteRange::sizeBytes).orElse(0);
+            stored += part.range().map(BatchByteRange::storedBytes).orElse(0);
             if (part.kind() == Kind.LISTED) {
                 ranges.add(part.range().orElseThrow());
-                memory += EarlyDownloads.memoryFor(part.range().orElseThrow().sizeBytes());
+                memory += EarlyDownloads.memoryFor(part.range().orElseThrow().storedBytes());
             } else if (part.kind() == Kind.UNLISTED) {
                 unlisted.add(part.scanner());
             }

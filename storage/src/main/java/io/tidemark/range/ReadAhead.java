@@ -63,10 +63,16 @@ final class ReadAhead {
     /** Reads the items that the page will need. Returns the ranges that it will need. */
     private List<BatchByteRange> list(Forecast.Filled page) {
         long roomBytes = downloads.roomBytes();
-        long aheadBytes = Math.min(forecast.creditBytes(), overlaps ? EarlyDownloads.MAX_BYTES : Long.MAX_VALUE);
+        long creditBytes = forecast.creditBytes();
+        long aheadBytes = overlaps ? EarlyDownloads.MAX_BYTES : Long.MAX_VALUE;
         for (int rounds = 0; roomBytes > 0 && !budget.isSpent(query); ) {
             PagePlan plan = new PagePlan(
-                    query, scanners, forecast.demand(page), roomBytes, Math.min(budget.bytesLeft(), aheadBytes));
+                    query,
+                    scanners,
+                    forecast.demand(page),
+                    roomBytes,
+                    Math.min(budget.bytesLeft(), creditBytes),
+                    aheadBytes);
             List<PartitionScanner> unlisted = plan.unlisted();
             // What is loaded comes first, because it may make queries needless.
             if (ParallelTaskRunner.map(ParallelTaskRunner.CALLER, unlisted, PartitionScanner::listLoaded)

@@ -140,6 +140,11 @@ public final class StoredBatch {
         return batch.kafka().isControlBatch();
     }
 
+    /** Returns whether the records of this batch are compressed. */
+    public boolean isCompressed() {
+        return batch.kafka().isCompressed();
+    }
+
     public boolean isTransactional() {
         return batch.kafka().isTransactional();
     }

@@ -1,17 +1,20 @@
 package io.tidemark.sweep;
 
+import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SegmentFinder;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.FrameCodec;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -78,13 +81,8 @@ final class LiveRecordCheck {
     private synchronized boolean beginsAtOrAbove(SegmentOrphanFinder.Listed segment, long offset) {
         String key = segment.object().key();
         try {
-            return objects.get(key, 0, BATCH_PREFIX_BYTES)
-                    .filter(prefix -> prefix.size() == BATCH_PREFIX_BYTES)
-                    .map(prefix -> prefix.slice(Long.BYTES, Integer.BYTES)
-                            .asByteBuffer()
-                            .getInt())
-                    .filter(length -> length > 0 && length <= MAX_BATCH_BYTES)
-                    .flatMap(length -> objects.get(key, 0, BATCH_PREFIX_BYTES + length))
+            Optional<Bytes> beginning = LogSegment.isCompressedKey(key) ? readFirstFrame(key) : readFirstBatch(key);
+            return beginning
                     .flatMap(batch -> StoredBatch.at(segment.firstOffset(), batch)
                             .verified()
                             .firstAtOrAfter(Long.MIN_VALUE, 0))
@@ -93,5 +91,27 @@ final class LiveRecordCheck {
         } catch (CorruptBatchException e) {
             return false;
         }
+    }
+
+    private Optional<Bytes> readFirstBatch(String key) {
+        return objects.get(key, 0, BATCH_PREFIX_BYTES)
+                .filter(prefix -> prefix.size() == BATCH_PREFIX_BYTES)
+                .map(prefix ->
+                        prefix.slice(Long.BYTES, Integer.BYTES).asByteBuffer().getInt())
+                .filter(length -> length > 0 && length <= MAX_BATCH_BYTES)
+                .flatMap(length -> objects.get(key, 0, BATCH_PREFIX_BYTES + length));
+    }
+
+    /** An orphan has no item with the size of its content. So this takes the size from the frame, up to a limit. */
+    private Optional<Bytes> readFirstFrame(String key) {
+        return objects.get(key, 0, FrameCodec.MAX_HEADER_BYTES).flatMap(header -> {
+            byte[] content = new byte[FrameCodec.plainBytesOfFirst(header, MAX_BATCH_BYTES)];
+            return objects.get(key, 0, FrameCodec.maxStoredBytes(content.length))
+                    .map(frames -> {
+                        FrameCodec.decompress(
+                                frames.slice(0, FrameCodec.storedBytesOfFirst(frames)), ByteBuffer.wrap(content));
+                        return Bytes.wrap(content);
+                    });
+        });
     }
 }

@@ -39,7 +39,8 @@ final class SegmentOrphanFinder {
     /** An object with what its key says. A key file has the first offset -1. */
     record Listed(StoredObject object, PartitionId partition, ObjectId id, long firstOffset) {
 
-        private static final Pattern KEY = Pattern.compile("segments/([^/]+)/(\\d+)/([^/]+)(?:/(\\d+)\\.log|\\.keys)");
+        private static final Pattern KEY =
+                Pattern.compile("segments/([^/]+)/(\\d+)/([^/]+)(?:/(\\d+)\\.log(?:\\.zst)?|\\.keys)");
 
         boolean isKeyFile() {
             return firstOffset < 0;

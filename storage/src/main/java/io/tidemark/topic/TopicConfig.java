@@ -60,6 +60,9 @@ public final class TopicConfig {
     /** The name of the config with which each value must fit a schema of the topic's subject. */
     public static final String SCHEMA_VALIDATE = "tidemark.schema.validate";
 
+    /** The name of the config that says whether maintenance compresses the segments that it writes. */
+    public static final String SEGMENT_COMPRESSION = "tidemark.segment.compression";
+
     public static final TopicConfig DEFAULTS = new TopicConfig(Map.of(), Map.of(), Map.of());
 
     private final Map<String, String> overrides;
@@ -171,6 +174,14 @@ public final class TopicConfig {
                 .toList();
     }
 
+    /** Works like {@link #described()}, but also lists a config that Kafka lacks if the topic has its own default. */
+    public List<DescribedTopicConfig> describedWithOwnDefaults() {
+        return TopicConfigKeys.all().stream()
+                .filter(key -> key.isKnownToKafka() || normalized.containsKey(key.name()))
+                .map(this::describe)
+                .toList();
+    }
+
     /** Returns one config with its current value. Returns empty if there is no config with this name. */
     public Optional<DescribedTopicConfig> described(String name) {
         return TopicConfigKeys.find(name).map(this::describe);
@@ -274,6 +285,14 @@ public final class TopicConfig {
 
     public int segmentSizeBytes() {
         return (int) number(TopicConfigKeys.SEGMENT_BYTES);
+    }
+
+    public SegmentCompression segmentCompression() {
+        String value = value(TopicConfigKeys.SEGMENT_COMPRESSION);
+        return Arrays.stream(SegmentCompression.values())
+                .filter(compression -> compression.configValue().equals(value))
+                .findFirst()
+                .orElseThrow();
     }
 
     /**

@@ -100,6 +100,12 @@ public final class TopicConfigKeys {
             ownFlag(TopicConfig.KEY_INDEX, "Keeps an index, so that a read by key needs no scan.");
     static final TopicConfigKey SCHEMA_VALIDATE =
             ownFlag(TopicConfig.SCHEMA_VALIDATE, "Each value must fit a live version of the subject TOPIC-value.");
+    static final TopicConfigKey SEGMENT_COMPRESSION = define(
+            TopicConfig.SEGMENT_COMPRESSION,
+            new Choice(List.of(SegmentCompression.NONE.configValue(), SegmentCompression.ZSTD.configValue())),
+            SegmentCompression.NONE.configValue(),
+            Effect.OTHER,
+            Optional.of("How future segments are stored. Clients get the same batches in both cases."));
     static final TopicConfigKey TABLE_ENABLE =
             ownFlag(TopicConfig.TABLE_ENABLE, "Copies the committed records into an Iceberg table.");
     static final TopicConfigKey TABLE_SCHEMA =

@@ -1,6 +1,7 @@
 package io.tidemark.topic;
 
 import io.tidemark.common.ResultOrError;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -23,5 +24,12 @@ public record TopicDefaults(int partitionCount, Map<String, String> configs) {
         if (TopicConfig.of(configs) instanceof ResultOrError.Failure<TopicConfig> refused) {
             throw new IllegalArgumentException(refused.details().message());
         }
+    }
+
+    /** Returns these defaults with compressed segments, unless they choose otherwise. */
+    public TopicDefaults withCompressedSegments() {
+        Map<String, String> all = new HashMap<>(configs);
+        all.putIfAbsent(TopicConfig.SEGMENT_COMPRESSION, SegmentCompression.ZSTD.configValue());
+        return new TopicDefaults(partitionCount, all);
     }
 }

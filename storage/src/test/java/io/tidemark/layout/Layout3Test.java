@@ -89,8 +89,8 @@ final class Layout3Test {
                         .flatMap(block -> block.records().stream())
                         .reduce(RecordSummary::plus))
                 .contains(new RecordSummary(696, -1, 1_700_000_005_000L));
-        assertThatThrownBy(() -> LogSegment.decode(golden.key(), golden.with("v", ItemValue.of(6))))
-                .hasMessageContaining("has layout version 6; this release reads version 5");
+        assertThatThrownBy(() -> LogSegment.decode(golden.key(), golden.with("v", ItemValue.of(7))))
+                .hasMessageContaining("has layout version 7; this release reads version 6");
     }
 
     @Test

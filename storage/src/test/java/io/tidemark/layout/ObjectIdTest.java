@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.common.Bytes;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.TopicId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class ObjectIdTest {
             assertThat(id.objectKey()).startsWith(ObjectId.keyPrefix(id.prefixNumber()) + "/");
         }
         PartitionId partition = new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), 17);
-        assertThat(LogSegment.objectOfKey(LogSegment.objectKey(partition, ID, 5)))
+        assertThat(LogSegment.objectOfKey(LogSegment.objectKey(partition, ID, 5, SegmentCompression.ZSTD)))
                 .contains(ID);
     }
 

@@ -39,7 +39,7 @@ final class PartitionOffsetsAndSizeReaderTest {
                 process.status(List.of(partition(0), partition(1), partition(2)));
 
         assertThat(value(answers.get(0)))
-                .isEqualTo(new PartitionOffsetsAndSize(new PartitionOffsets(0, 0, 0), 0, false));
+                .isEqualTo(new PartitionOffsetsAndSize(new PartitionOffsets(0, 0, 0), 0, 0, false));
         assertThat(value(answers.get(1)).offsets()).isEqualTo(new PartitionOffsets(2, 4, 4));
         assertThat(value(answers.get(1)).sizeBytes()).isEqualTo(env.head(1).sizeBytes());
         assertThat(answers.get(2))

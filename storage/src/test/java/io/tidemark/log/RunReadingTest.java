@@ -20,10 +20,12 @@ import io.tidemark.ops.audit.AuditRule;
 import io.tidemark.ops.audit.AuditScope;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.SeededTestRunner;
+import io.tidemark.topic.SegmentCompression;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,7 +178,12 @@ final class RunReadingTest {
         log.appendRun(batch(20, 10), batch(30));
         log.mergeAll();
         LogSegment good = log.segments().get(0);
-        Block wrong = new Block(0, 0, 30, Optional.of(new RecordSummary(count, minMs, maxMs)));
+        Block wrong = new Block(
+                0,
+                0,
+                30,
+                Optional.of(new RecordSummary(count, minMs, maxMs)),
+                good.blocks().get(0).storedBytes());
         LogSegment bad = new LogSegment(0, 2, good.object(), good.sizeBytes(), good.newestObjectMs(), List.of(wrong));
         log.items().put(LogSegment.key(log.id, 0), bad.encode(), List.of());
 
@@ -199,6 +206,7 @@ final class RunReadingTest {
 
     @Test
     void segmentsOfLayout2AndOfRunsLieInOnePartition() {
+        SegmentForms.configure(log.process(), log.topic.name(), SegmentCompression.NONE);
         log.append(log.topic, 0, 5);
         log.mergeAll();
         assertThat(log.head(log.id).layout()).isEqualTo(2);

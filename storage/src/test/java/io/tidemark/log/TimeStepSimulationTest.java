@@ -228,6 +228,7 @@ final class TimeStepSimulationTest {
         private void maintain(TestProcess process) {
             passes(Duration.ofHours(random.nextBoolean() ? 3 : 26));
             times.add(clock().millis());
+            chooseSegmentForm(topic.name());
             process.maintain(new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(topic.name())));
             producer = Optional.empty();
         }

@@ -11,13 +11,17 @@ import io.tidemark.Exhaustive;
 import io.tidemark.layout.PlacesCursor;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TimedLog;
 import io.tidemark.store.ItemSize;
+import io.tidemark.topic.SegmentCompression;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the index entries of segments get their places, and how long they keep them. */
 final class AddPlacesStepTest {
@@ -93,15 +97,17 @@ final class AddPlacesStepTest {
         assertThat(log.entries()).isEqualTo(placed);
     }
 
-    @Test
-    void oldSegmentsAreReadOnce() {
+    @ParameterizedTest
+    @CsvSource({"NONE, 3", "ZSTD, 1"})
+    void oldSegmentsAreReadOnce(SegmentCompression form, int storedMib) {
+        SegmentForms.configure(log.process(), log.topic().name(), form);
         twoSegments();
         dropPlaces();
         FaultInjector calls = new FaultInjector();
 
         log.run(calls, ADD_PLACES);
 
-        assertThat(calls.count(CallType.GET_OBJECT)).as("one for each MiB").isEqualTo(2 * 3);
+        assertThat(calls.count(CallType.GET_OBJECT)).as("one for each MiB").isEqualTo(2L * storedMib);
         assertThat(calls.count(CallType.PUT)).as("entries and cursor").isEqualTo(4 + 1);
     }
 

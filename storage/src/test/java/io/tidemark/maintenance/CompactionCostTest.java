@@ -42,11 +42,11 @@ final class CompactionCostTest {
         LogSegment dirty = after.get(before.size());
         assertThat(after.get(0).object()).isNotEqualTo(before.get(0).object());
         assertThat(after.subList(1, before.size())).isEqualTo(before.subList(1, before.size()));
-        long sizeBytes = before.stream().mapToLong(LogSegment::sizeBytes).sum() + dirty.sizeBytes();
+        long storedBytes = before.stream().mapToLong(LogSegment::storedBytes).sum() + dirty.storedBytes();
         // Every segment is read once to compact it. The new (dirty) segment is read once more, to collect its keys.
-        assertThat(cost.objectReads().bytes()).isEqualTo(sizeBytes + dirty.sizeBytes());
+        assertThat(cost.objectReads().bytes()).isEqualTo(storedBytes + dirty.storedBytes());
         assertThat(cost.objectReads().gets()).isLessThanOrEqualTo(2L * after.size() + 2);
-        assertThat(cost.objectWrites().bytes()).isEqualTo(after.get(0).sizeBytes());
+        assertThat(cost.objectWrites().bytes()).isEqualTo(after.get(0).storedBytes());
         assertThat(cost.objectWrites().puts()).isEqualTo(1);
         assertThat(cost.itemWrites().puts())
                 .as("the swap, the segment, and the end of the pass")

@@ -47,8 +47,9 @@ final class CompactionInSeveralRunsTest {
         assertThat(other.offsets().cleaned()).isEqualTo(end);
         assertThat(limited.batches()).isEqualTo(whole.batches());
         assertThat(limited.abortedTransactionKeys()).isEqualTo(whole.abortedTransactionKeys());
+        // Later runs store later delete horizons, which compress to other sizes.
         assertThat(other.segments())
-                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("object")
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("object", "blocks.storedBytes")
                 .isEqualTo(one.segments());
         assertThat(limited.cursor()).as("remaining cursor").isEmpty();
         CompactionOfTransactionsTest.check(other, "seed " + seed + ", in the end");

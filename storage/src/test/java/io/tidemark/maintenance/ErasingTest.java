@@ -9,6 +9,7 @@ import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KeyHashes;
+import io.tidemark.simulation.PlainObjects;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.TopicConfig;
@@ -43,7 +44,7 @@ final class ErasingTest {
         Consumer<Bytes> add = bytes -> all.append(new String(bytes.toByteArray(), StandardCharsets.ISO_8859_1));
         Stream.of("data/", "segments/")
                 .flatMap(prefix -> log.keys(prefix).stream())
-                .forEach(key -> add.accept(log.objects().get(key, 0, 1 << 24).orElseThrow()));
+                .forEach(key -> add.accept(PlainObjects.read(log.objects(), key)));
         log.scan().values().stream()
                 .flatMap(item -> item.attributes().values().stream())
                 .filter(ItemValue.Blob.class::isInstance)

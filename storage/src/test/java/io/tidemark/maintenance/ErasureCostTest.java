@@ -10,6 +10,7 @@ import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
+import io.tidemark.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,8 @@ final class ErasureCostTest {
     private static final double BYTES_IN_THE_MANUAL = 100e9;
     private static final int MEMORY_MB = 1_769;
 
-    private final CompactedTopicEnvironment log = new CompactedTopicEnvironment(1, "cleanup.policy", "delete");
+    private final CompactedTopicEnvironment log =
+            new CompactedTopicEnvironment(1, "cleanup.policy", "delete", TopicConfig.SEGMENT_COMPRESSION, "none");
 
     @ParameterizedTest
     @CsvSource({"no old segment, other, key index", "each segment, erased, key index+later merge"})

@@ -13,6 +13,7 @@ import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.maintenance.MaintenanceReport.Incident;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
@@ -20,6 +21,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
+import io.tidemark.topic.SegmentCompression;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +96,8 @@ final class GroupMergeTest {
     @Test
     void groupShrinksUntilItsUploadsFitIntoMemory() {
         SharedObjectEnvironment env = old(6, LARGE, PAGE);
+        // A small compressed segment begins its upload only at the end, so its calls do not show the group.
+        SegmentForms.configure(env.process(), env.topic.name(), SegmentCompression.NONE);
         AtomicInteger open = new AtomicInteger();
         AtomicInteger mostOpen = new AtomicInteger();
         FaultInjector calls = new FaultInjector().afterEach(call -> {
@@ -309,6 +313,8 @@ final class GroupMergeTest {
     @Exhaustive
     void onlyProcessFreesSpaceWhileItMerges() {
         SharedObjectEnvironment env = old(40, 2_000, 16 * PAGE);
+        // This is the default of a data directory.
+        SegmentForms.configure(env.process(), env.topic.name(), SegmentCompression.NONE);
         long backlogBytes = storedBytes(env);
         AtomicLong mostBytes = new AtomicLong();
         FaultInjector disk = new FaultInjector().local().afterEach(call -> {

@@ -15,6 +15,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.simulation.PlainObjects;
 import io.tidemark.store.StoredObject;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
@@ -35,7 +36,7 @@ import org.apache.kafka.tools.DumpLogSegments;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that Kafka's tool {@code kafka-dump-log} can read merged segments. */
+/** Checks that Kafka's tool {@code kafka-dump-log} can read merged segments, after they are decompressed. */
 @Exhaustive
 final class KafkaToolReadsSegmentTest {
     private static final int REQUESTS = 48;
@@ -187,9 +188,9 @@ final class KafkaToolReadsSegmentTest {
         assertThat(segments).hasSize(1);
         String key = segments.get(0).key();
         Path file = Files.createDirectories(directory.resolve("" + partition))
-                .resolve(key.substring(key.lastIndexOf('/') + 1));
-        Bytes content = env.objects().get(key, 0, Integer.MAX_VALUE).orElseThrow();
-        return Files.write(file, content.toByteArray());
+                .resolve(key.substring(key.lastIndexOf('/') + 1).replace(".zst", ""));
+        assertThat(key).endsWith(".log.zst");
+        return Files.write(file, PlainObjects.read(env.objects(), key).toByteArray());
     }
 
     private static List<String> dump(Path file) throws IOException, InterruptedException {

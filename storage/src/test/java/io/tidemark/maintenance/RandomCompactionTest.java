@@ -90,6 +90,7 @@ final class RandomCompactionTest {
          * @param depth maximum number of concurrent maintenance runs
          */
         private void maintain(int depth) {
+            compacted.chooseSegmentForm(compacted.topic.name());
             FaultInjector stores = new FaultInjector();
             if (random.nextInt(4) == 0) {
                 Stop stop = random.nextBoolean() ? Stop.BEFORE : Stop.AFTER;

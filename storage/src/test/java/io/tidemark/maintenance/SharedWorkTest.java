@@ -14,6 +14,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
@@ -22,6 +23,7 @@ import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -240,6 +242,7 @@ final class SharedWorkTest {
     @Test
     void mergeDoesNotDownloadThePartitionsBetweenDistantMembers() {
         SharedObjectEnvironment log = new SharedObjectEnvironment(8, 4_000);
+        SegmentForms.configure(log.process(), log.topic.name(), SegmentCompression.NONE);
         log.write(SharedObjectEnvironment.PAGE);
         log.passes(OLD);
         for (int partition : List.of(1, 3, 4, 5, 6)) {

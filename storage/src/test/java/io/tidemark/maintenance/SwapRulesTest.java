@@ -280,7 +280,12 @@ final class SwapRulesTest {
     }
 
     private SegmentSwapper openSwapper() {
-        return SegmentSwapper.open(log.items(), log.objects(), log.environment(), log.partition);
+        return SegmentSwapper.open(
+                log.items(),
+                log.objects(),
+                log.environment(),
+                log.partition,
+                log.topic.config().segmentCompression());
     }
 
     /** Without the item, a pass would write the items of segments directly, and no join would notice that. */

@@ -13,6 +13,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.run.ActorScheduler;
@@ -54,9 +55,18 @@ final class SwapSimulationTest {
     @Test
     void joinsTrimsAndPassesLoseNothingAndBringNothingBack() throws InterruptedException {
         List<Integer> joins = new ArrayList<>();
-        SeededTestRunner.forEach(6, 60, seed -> joins.add(new Simulation(seed, /* erases= */ false).run()));
+        List<Boolean> mixed = new ArrayList<>();
+        SeededTestRunner.forEach(6, 60, seed -> {
+            Simulation simulation = new Simulation(seed, /* erases= */ false);
+            joins.add(simulation.run());
+            mixed.add(simulation.hasMixedForms);
+        });
 
         assertThat(joins).as("joins under faults").anyMatch(count -> count > 0);
+        // Only each third seed mixes the forms.
+        if (mixed.size() >= 3) {
+            assertThat(mixed).as("logs with plain and compressed segments").contains(true);
+        }
     }
 
     @Test
@@ -81,6 +91,8 @@ final class SwapSimulationTest {
         private final boolean compacts;
         private final CompactedTopicEnvironment log;
         private final ActorScheduler scheduler;
+        private final SegmentForms forms;
+        private boolean hasMixedForms;
         private final Set<StoredRecord> seen = new HashSet<>();
         private final Set<StoredRecord> gone = new HashSet<>();
         private List<LogSegment> segments = List.of();
@@ -92,6 +104,7 @@ final class SwapSimulationTest {
 
         Simulation(long seed, boolean erases) {
             this.erases = erases;
+            this.forms = new SegmentForms(seed);
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.compacts = random.nextInt(3) > (erases ? 1 : 0);
             this.log = new CompactedTopicEnvironment(
@@ -205,6 +218,7 @@ final class SwapSimulationTest {
             int firstCompacted = compacts ? random.nextInt(erases ? ROUNDS : ROUNDS / 2) : -1;
             for (int round = 0; round < ROUNDS; round++) {
                 changeIndex(round);
+                forms.chooseNext(log.process(), log.topic.name());
                 if (round == firstCompacted) {
                     log.setPolicy("compact,delete");
                 }
@@ -336,6 +350,12 @@ final class SwapSimulationTest {
                 return;
             }
             joins += before.size() == segments.size() && segments.stream().anyMatch(this::isCovered) ? 1 : 0;
+            hasMixedForms |= segments.stream()
+                            .filter(segment -> segment.sizeBytes() > 0)
+                            .map(LogSegment::compression)
+                            .distinct()
+                            .count()
+                    > 1;
             Set<StoredRecord> existing = Set.copyOf(existing());
             assertThat(existing).noneMatch(gone::contains);
             assertThat(compacts ? log.requiredRecords() : log.sentRecords())

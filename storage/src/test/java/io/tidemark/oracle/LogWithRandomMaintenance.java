@@ -2,6 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
@@ -9,8 +10,10 @@ import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.sweep.OrphanObjectSweep;
+import io.tidemark.topic.TopicName;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -43,6 +47,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
     private final MaintenanceRunner maintenance;
     private final MaintenanceRunner sweeping;
     private final RandomGenerator random;
+    private final Consumer<TopicName> chooseSegmentForm;
     private int merges;
     private long objectsSwept;
 
@@ -53,7 +58,14 @@ final class LogWithRandomMaintenance implements ComparedLog {
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
         MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
         MaintenanceRunner sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);
-        return new LogWithRandomMaintenance(stores.twoTidemarks(clock, seed), late, sweeping, new Random(seed));
+        SegmentForms forms = new SegmentForms(seed);
+        TestProcess admin = stores.tidemark(clock, seed + 2);
+        return new LogWithRandomMaintenance(
+                stores.twoTidemarks(clock, seed),
+                late,
+                sweeping,
+                new Random(seed),
+                topic -> forms.chooseNext(admin, topic));
     }
 
     private static MaintenanceRunner maintenance(TestStores stores, Clock clock, long seed) {
@@ -65,7 +77,12 @@ final class LogWithRandomMaintenance implements ComparedLog {
     }
 
     private LogWithRandomMaintenance(
-            ComparedLog log, MaintenanceRunner maintenance, MaintenanceRunner sweeping, RandomGenerator random) {
+            ComparedLog log,
+            MaintenanceRunner maintenance,
+            MaintenanceRunner sweeping,
+            RandomGenerator random,
+            Consumer<TopicName> chooseSegmentForm) {
+        this.chooseSegmentForm = chooseSegmentForm;
         this.log = log;
         this.maintenance = maintenance;
         this.sweeping = sweeping;
@@ -87,14 +104,14 @@ final class LogWithRandomMaintenance implements ComparedLog {
 
     @Override
     public SortedMap<Integer, ProduceOutcome> produce(String topic, SortedMap<Integer, Bytes> batches) {
-        maintain();
+        maintain(topic);
         return log.produce(topic, batches);
     }
 
     @Override
     public List<ListOffsetsOutcome> listOffsets(String topic, int partitions, long timestamp) {
         if (timestamp > -4 || timestamp < -6) {
-            maintain();
+            maintain(topic);
             return log.listOffsets(topic, partitions, timestamp);
         }
         List<ListOffsetsOutcome> earliest = log.listOffsets(topic, partitions, -2);
@@ -112,17 +129,17 @@ final class LogWithRandomMaintenance implements ComparedLog {
 
     @Override
     public FetchOutcome fetch(String topic, int partition, long offset, int maxSizeBytes) {
-        maintain();
+        maintain(topic);
         return log.fetch(topic, partition, offset, maxSizeBytes);
     }
 
     @Override
     public DeleteRecordsOutcome deleteRecords(String topic, int partition, long offset) {
-        maintain();
+        maintain(topic);
         return log.deleteRecords(topic, partition, offset);
     }
 
-    private void maintain() {
+    private void maintain(String topic) {
         if (random.nextInt(6) > 0) {
             return;
         }
@@ -130,6 +147,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
             sweep();
             return;
         }
+        chooseSegmentForm.accept(new TopicName(topic));
         Set<MaintenanceStepName> steps = EnumSet.copyOf(STEPS);
         if (random.nextBoolean()) {
             steps.retainAll(Set.of(STEPS.get(random.nextInt(STEPS.size()))));

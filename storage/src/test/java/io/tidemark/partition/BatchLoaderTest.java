@@ -52,7 +52,7 @@ final class BatchLoaderTest {
     @Test
     void batchThatIsShorterThanItsByteRangeIsReportedAsDamaged() {
         Bytes batch = RawBatchBuilder.plain("r", 1);
-        BatchSource source = new BatchSource.Stored("object", 0, ContentKind.BATCH);
+        BatchSource source = new BatchSource.Stored("object", 0, ContentKind.BATCH, Optional.empty());
         BatchByteRange tooLong = new BatchByteRange(source, batch.size() + 1, 0, 0, Optional.empty(), 1);
         try (EmbeddedStore store = EmbeddedStore.inMemory()) {
             store.objects().putIfAbsent("object", Bytes.concat(List.of(batch, batch)));

@@ -143,6 +143,8 @@ final class KeyIndexCostTest {
     void frequentKeyCostsLittleMoreThanAScan(int everyNth) {
         KeyedLog log = new KeyedLog(1);
         log.change(TopicConfigChange.set("segment.bytes", "1048576"));
+        // These values would shrink to almost nothing, unlike the hashes in the index.
+        log.change(TopicConfigChange.set(TopicConfig.SEGMENT_COMPRESSION, "none"));
         log.append(0, 1_500, 100, offset -> offset % everyNth == 0 ? "hot" : "key " + offset);
         log.maintain();
 

@@ -69,6 +69,8 @@ final class OverlappingSearchTest {
         "MERGED,   NEWEST, 64000, 110,   19",
         "MERGED,   TIME,    8000,  90,    6",
         "MERGED_8, TIME,    8000,  90,    6",
+        "ZSTD_SEGMENTS, TIME, 64000, 100, 19",
+        "ZSTD_SEGMENTS, TIME,  8000,  90,  6",
         "UNMERGED, TIME,   24000, 100, 1500"
     })
     void splitWaitsOnlyForItsFirstBytes(SampleLog sample, Order order, int end, int waitMs, int gets) {
@@ -90,7 +92,9 @@ final class OverlappingSearchTest {
         "MERGED, NEWEST, 280, 39",
         "MERGED_8, PARTITION, 250, 38",
         "MERGED_8, TIME, 200, 96",
-        "MERGED_8, NEWEST, 220, 88"
+        "MERGED_8, NEWEST, 220, 88",
+        "ZSTD_SEGMENTS, TIME, 240, 33",
+        "ZSTD_SEGMENTS_8, TIME, 200, 96"
     })
     void chainDownloadsWhileItSearches(SampleLog sample, Order order, int waitMs, int gets) {
         TimedLog log = sample.log();

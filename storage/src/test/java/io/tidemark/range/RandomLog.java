@@ -136,6 +136,7 @@ public final class RandomLog extends TestEnvironment {
     /** Lets a day pass, so that maintenance merges and compacts. */
     public void maintain(StoreInterceptor interceptor) {
         endTransaction();
+        chooseSegmentForm(topic.name());
         for (int run = 0; run < 2; run++) {
             passes(Duration.ofHours(13));
             runDue(interceptor);

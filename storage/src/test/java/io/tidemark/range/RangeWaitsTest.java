@@ -52,6 +52,8 @@ final class RangeWaitsTest {
         "MERGED_8,   TIME,      70, 107",
         "MERGED_8,   PARTITION, 70, 76",
         "MERGED_8,   NEWEST,    70, 107",
+        "ZSTD_SEGMENTS,   TIME, 70, 19",
+        "ZSTD_SEGMENTS_8, TIME, 70, 27",
         "UNMERGED,   TIME,      43, 24",
         "UNMERGED_8, TIME,      33, 33",
         "UNMERGED_8, NEWEST,    27, 35",
@@ -94,6 +96,10 @@ final class RangeWaitsTest {
         "MERGED_8, TIME, 17",
         "MERGED_8, PARTITION, 18",
         "MERGED_8, NEWEST, 33",
+        "ZSTD_SEGMENTS, TIME, 16",
+        "ZSTD_SEGMENTS, NEWEST, 21",
+        "ZSTD_SEGMENTS_8, TIME, 17",
+        "ZSTD_SEGMENTS_8, PARTITION, 18",
         "SLOW, NEWEST, 41"
     })
     void searchThatFindsLittleReadsEverMoreAtOnce(SampleLog sample, Order order, int roundTrips) {

@@ -23,6 +23,11 @@ import java.util.function.Supplier;
 enum SampleLog {
     MERGED(() -> new TimedLog(1).appendBatchesOf16Kb(4_400).merge()),
     MERGED_8(() -> new TimedLog(8).appendBatchesOf16Kb(550).merge()),
+    /** Its segments are compressed to a quarter. */
+    ZSTD_SEGMENTS(() ->
+            new TimedLog(1).withCompressedSegments().appendBatchesOf16Kb(4_400).merge()),
+    ZSTD_SEGMENTS_8(() ->
+            new TimedLog(8).withCompressedSegments().appendBatchesOf16Kb(550).merge()),
     UNMERGED(() -> new TimedLog(1).appendBatchesOf16Kb(1_500)),
     UNMERGED_8(() -> new TimedLog(8).appendBatchesOf16Kb(200)),
     SINGLE_WRITES(() -> new TimedLog(1).append(3_000, 1, 100)),

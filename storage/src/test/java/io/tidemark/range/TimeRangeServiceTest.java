@@ -17,7 +17,9 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.RawBatchBuilder;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
@@ -42,6 +44,7 @@ class TimeRangeServiceTest {
     @Test
     @Exhaustive
     void rangeWithOnePercentOfSortedBatchesReadsAtMostTwoPercentOfTheBytes() {
+        SegmentForms.configure(log.writer, log.topic.name(), SegmentCompression.NONE);
         for (long from = 0; from < 100_000; from += 100) {
             log.append(0, 500, LongStream.range(from, from + 100).toArray());
         }

@@ -27,6 +27,10 @@ final class Layout2ItemStore extends ForwardingItemStore {
         super(items);
     }
 
+    boolean isOn() {
+        return isOn;
+    }
+
     void turn(boolean on) {
         isOn = on;
     }

@@ -46,7 +46,9 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
 import java.time.Duration;
@@ -78,6 +80,7 @@ public class TestEnvironment {
     private final ItemStore items;
     private final ObjectStore objects;
     private final RuntimeEnvironment environment;
+    private Optional<SegmentForms> forms = Optional.empty();
 
     public TestEnvironment(long seed) {
         this(NewStores.create(), new Random(seed));
@@ -208,6 +211,21 @@ public class TestEnvironment {
 
     public final Topic create(String name, int partitions, Map<String, String> configs) {
         return value(process().topics().createInternal(new NewTopic(name, Optional.of(partitions), configs)));
+    }
+
+    /**
+     * Configures the form of the topic's next segments. Random tests call this before each run of maintenance. Their seed
+     * decides whether they get plain, compressed or mixed segments.
+     */
+    public final synchronized void chooseSegmentForm(TopicName topic) {
+        if (layout2.isOn()) {
+            SegmentForms.configure(process(), topic, SegmentCompression.NONE);
+            return;
+        }
+        if (forms.isEmpty()) {
+            forms = Optional.of(new SegmentForms(environment.random().nextLong()));
+        }
+        forms.get().chooseNext(process(), topic);
     }
 
     /** Sets whether appends and merges leave the items of layout 2, as a process of release 0.2.0 does. */

@@ -14,9 +14,12 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.NewStores;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +28,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** A topic whose partitions have the same records. The time of each record follows from its offset. */
+/**
+ * A topic whose partitions have the same records. The time of each record follows from its offset. By default, its values
+ * are zeros and its segments are plain, so that tests can calculate the bytes of a read.
+ */
 public final class TimedLog extends TestEnvironment {
     /** With this many records, a batch has 16 KB. */
     public static final int RECORDS_PER_BATCH = 16;
@@ -41,6 +47,7 @@ public final class TimedLog extends TestEnvironment {
     private final TestProcess writer = process();
     private long next;
     private boolean hasKeys;
+    private boolean isCompressed;
 
     public TimedLog(int partitions) {
         this(NewStores.create(), partitions);
@@ -49,7 +56,7 @@ public final class TimedLog extends TestEnvironment {
     private TimedLog(NewStores store, int partitions) {
         super(store.items(), store.objects(), new Random(3), Runnable::run);
         this.bucket = store.objects();
-        this.topic = create("timed", partitions, Map.of("retention.ms", "-1"));
+        this.topic = create("timed", partitions, Map.of("retention.ms", "-1", TopicConfig.SEGMENT_COMPRESSION, "none"));
     }
 
     public static long timeOf(long offset) {
@@ -75,20 +82,32 @@ public final class TimedLog extends TestEnvironment {
         return this;
     }
 
+    /** Compresses further segments, and gives further records values that shrink to about a quarter. */
+    public TimedLog withCompressedSegments() {
+        SegmentForms.configure(writer, topic.name(), SegmentCompression.ZSTD);
+        isCompressed = true;
+        return this;
+    }
+
+    private Optional<Bytes> newValue(int sizeBytes) {
+        byte[] noise = new byte[isCompressed ? sizeBytes * 23 / 100 : 0];
+        environment().random().nextBytes(noise);
+        return Optional.of(Bytes.wrap(Arrays.copyOf(noise, sizeBytes)));
+    }
+
     public TimedLog appendBatchesOf16Kb(int batches) {
         return append(batches, RECORDS_PER_BATCH, RECORD_BYTES);
     }
 
     /** Sends requests with one batch for each partition. So the partitions share one object for each request. */
     public TimedLog append(int requests, int recordsPerBatch, int valueBytes) {
-        Optional<Bytes> value = Optional.of(Bytes.wrap(new byte[valueBytes]));
         for (int i = 0; i < requests; i++, next += recordsPerBatch) {
             Bytes batch = BatchWriter.plain(
                     LongStream.range(next, next + recordsPerBatch)
                             .mapToObj(offset -> new NewRecord(
                                     timeOf(offset),
                                     hasKeys ? Optional.of(Bytes.utf8("" + offset)) : Optional.empty(),
-                                    value,
+                                    newValue(valueBytes),
                                     List.of()))
                             .toList(),
                     Optional.empty());

@@ -24,6 +24,7 @@ import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.StoredObject;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
@@ -138,7 +139,7 @@ public class SweepEnvironment extends TestEnvironment {
 
     /** Stores an orphan segment object of this age, and returns its key. */
     public final String segmentGarbage(PartitionId partition, Duration age) {
-        return put(LogSegment.objectKey(partition, newObjectId(age), 7));
+        return put(LogSegment.objectKey(partition, newObjectId(age), 7, SegmentCompression.NONE));
     }
 
     private ObjectId newObjectId(Duration age) {

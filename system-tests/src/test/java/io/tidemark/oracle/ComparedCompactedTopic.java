@@ -11,6 +11,7 @@ import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.TopicName;
@@ -35,6 +36,10 @@ final class ComparedCompactedTopic {
 
     private final KafkaAndTidemarkLog both;
     private final String topic;
+
+    /** Compressed and plain segments take turns. */
+    private final SegmentForms forms = new SegmentForms(1);
+
     private Duration late = Duration.ZERO;
 
     /**
@@ -70,6 +75,7 @@ final class ComparedCompactedTopic {
 
     /** Makes Tidemark merge all batches that are not in a segment yet into a new segment. Does not compact them. */
     void merge() {
+        forms.chooseNext(both.stores().tidemark(Clock.systemUTC(), 1), new TopicName(topic));
         late = late.plusHours(26);
         maintain(Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE));
     }

@@ -11,6 +11,7 @@ import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.TopicName;
 import java.time.Clock;
@@ -41,6 +42,9 @@ final class ComparedRetentionTopic {
 
     private final KafkaAndTidemarkLog both;
     private final String topic;
+
+    /** Compressed and plain segments take turns. */
+    private final SegmentForms forms = new SegmentForms(1);
 
     ComparedRetentionTopic(KafkaAndTidemarkLog both, String topic, Map<String, String> configs) {
         this.both = both;
@@ -75,6 +79,7 @@ final class ComparedRetentionTopic {
 
     /** Makes Tidemark merge all batches that are not in a segment yet into a new segment. */
     void merge() {
+        forms.chooseNext(both.stores().tidemark(Clock.systemUTC(), 1), new TopicName(topic));
         maintain(UNTIL_MERGED, Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE));
     }
 

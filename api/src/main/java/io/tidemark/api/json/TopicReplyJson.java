@@ -110,7 +110,8 @@ public final class TopicReplyJson {
                 .put("log_start_offset", status.offsets().logStartOffset())
                 .put("last_stable_offset", status.offsets().lastStableOffset())
                 .put("high_watermark", status.offsets().highWatermark())
-                .put("size_bytes", status.sizeBytes());
+                .put("size_bytes", status.sizeBytes())
+                .put("stored_bytes", status.storedBytes());
         status.offsets()
                 .dropped()
                 .ranges()
@@ -141,7 +142,7 @@ public final class TopicReplyJson {
                 .list(
                         "configs",
                         "KafkaTopicConfigList",
-                        topic.config().described().stream()
+                        topic.config().describedWithOwnDefaults().stream()
                                 .map(config -> config(topic, config))
                                 .toList());
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +36,9 @@ import picocli.CommandLine.Parameters;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TopicsCommand implements Runnable {
+    /** The defaults of these configs depend on how and where the topic was created. */
+    private static final Set<String> ALWAYS_SHOWN = Set.of("retention.ms", "tidemark.segment.compression");
+
     @Mixin
     Listing listing;
 
@@ -54,7 +58,13 @@ public final class TopicsCommand implements Runnable {
         ApiClient api = connection.connect();
         List<JsonNode> partitions = api.list(ApiCall.topicPath(topic) + "/partitions");
         listing.print(
-                partitions, "partition_id", "log_start_offset", "last_stable_offset", "high_watermark", "size_bytes");
+                partitions,
+                "partition_id",
+                "log_start_offset",
+                "last_stable_offset",
+                "high_watermark",
+                "size_bytes",
+                "stored_bytes");
         if (partitions.stream().anyMatch(partition -> partition.has("key_index"))) {
             listing.note("");
             listing.note(describeKeyIndex(partitions));
@@ -66,7 +76,7 @@ public final class TopicsCommand implements Runnable {
         List<JsonNode> configs = api.list(ApiCall.topicPath(topic) + "/configs").stream()
                 .filter(config -> all
                         || !config.path("is_default").asBoolean()
-                        || config.path("name").asText().equals("retention.ms"))
+                        || ALWAYS_SHOWN.contains(config.path("name").asText()))
                 .toList();
         listing.print(configs, "name", "value", "is_default", "has_effect");
     }

@@ -110,7 +110,8 @@ class ManageCommandsIT {
                 .containsPattern("orders +3\n");
         assertThat(run("topics list")).contains("\"topic_name\":\"orders\"");
         assertThat(run("topics describe orders --format table"))
-                .containsPattern("\n2 +0 +0 +0 +0\n")
+                .containsPattern("SIZE BYTES +STORED BYTES\n")
+                .containsPattern("\n2 +0 +0 +0 +0 +0\n")
                 .containsPattern("retention.ms +-1")
                 .containsPattern("max.message.bytes +5000")
                 .doesNotContain("segment.ms");

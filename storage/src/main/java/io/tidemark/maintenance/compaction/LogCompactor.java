@@ -1,9 +1,12 @@
 package io.tidemark.maintenance.compaction;
 
 import io.tidemark.concurrent.ParallelTaskRunner;
+import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
+import io.tidemark.partition.BatchByteRange;
+import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SegmentsJoinedException;
@@ -15,6 +18,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.table.TableHold;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +138,8 @@ public final class LogCompactor {
     }
 
     private CompactionOutcome pass(CompactionInput task, UncompactedRange range) {
-        SegmentSwapper swapper = SegmentSwapper.open(items, objects, environment, task.partition());
+        SegmentSwapper swapper = SegmentSwapper.open(
+                items, objects, environment, task.partition(), task.config().segmentCompression());
         if (!swapper.prepare()) {
             return new CompactionOutcome.Overtaken("another run has begun a pass");
         }
@@ -186,6 +191,13 @@ public final class LogCompactor {
     }
 
     private long readFirstTimestamp(PartitionId partition, LogSegment segment) {
+        if (segment.compression() != SegmentCompression.NONE) {
+            List<BatchByteRange> firstBlock =
+                    BatchByteRange.of(partition, segment).subList(0, 1);
+            return WorkMemory.PROCESS.call(
+                    BatchLoader.memoryBytes(firstBlock),
+                    () -> new BatchLoader(objects).load(firstBlock).getFirst().maxTimestampMs());
+        }
         String key = segment.objectKey(partition);
         return objects.get(key, StoredBatch.MAX_TIMESTAMP_POSITION, Long.BYTES)
                 .filter(bytes -> bytes.size() == Long.BYTES)

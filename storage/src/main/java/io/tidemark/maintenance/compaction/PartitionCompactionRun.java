@@ -151,8 +151,13 @@ final class PartitionCompactionRun {
 
     private Optional<LogSegment> rewrite(LogSegment segment, OutdatedRecordRemover filter) {
         // The time of the table is a request, which an unchanged segment does not need.
-        try (SegmentRewriter rewrite =
-                new SegmentRewriter(objects, batches, task.partition(), List.of(segment), swapper::newObjectId)) {
+        try (SegmentRewriter rewrite = new SegmentRewriter(
+                objects,
+                batches,
+                task.partition(),
+                List.of(segment),
+                swapper::newObjectId,
+                task.config().segmentCompression())) {
             Optional<LogSegment> rewritten = rewrite.run(filter::apply);
             segmentsRead++;
             segmentsRewritten += rewritten.isPresent() ? 1 : 0;

@@ -8,6 +8,7 @@ import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ final class SegmentRewriter implements AutoCloseable {
     private final List<LogSegment> segments;
     private final long beginOffset;
     private final Supplier<ObjectId> object;
+    private final SegmentCompression compression;
     private Optional<SegmentWriter> writer = Optional.empty();
 
     /** @param object gives the id of the new object; not called if nothing changes */
@@ -33,13 +35,15 @@ final class SegmentRewriter implements AutoCloseable {
             BatchLoader batches,
             PartitionId partition,
             List<LogSegment> segments,
-            Supplier<ObjectId> object) {
+            Supplier<ObjectId> object,
+            SegmentCompression compression) {
         this.objects = objects;
         this.batches = batches;
         this.partition = partition;
         this.segments = segments;
         this.beginOffset = segments.get(0).beginOffset();
         this.object = object;
+        this.compression = compression;
     }
 
     /**
@@ -80,8 +84,8 @@ final class SegmentRewriter implements AutoCloseable {
     private void write(List<StoredBatch> kept) {
         for (StoredBatch batch : kept) {
             if (writer.isEmpty()) {
-                writer = Optional.of(
-                        new SegmentWriter(objects, partition, beginOffset, batch.baseOffset(), object.get()));
+                writer = Optional.of(new SegmentWriter(
+                        objects, partition, beginOffset, batch.baseOffset(), object.get(), compression));
             }
             writer.get().add(batch, batch.findMinTimestampMs());
         }

@@ -17,6 +17,7 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -50,12 +51,18 @@ public final class SegmentSwapper {
     private final ObjectStore objects;
     private final RuntimeEnvironment environment;
     private final PartitionId partition;
+    private final SegmentCompression compression;
 
     /** Its swap is finished. The next write clears it. */
     private SwapItem stored;
 
     private SegmentSwapper(
-            ItemStore items, ObjectStore objects, RuntimeEnvironment environment, PartitionId partition) {
+            ItemStore items,
+            ObjectStore objects,
+            RuntimeEnvironment environment,
+            PartitionId partition,
+            SegmentCompression compression) {
+        this.compression = compression;
         this.items = items;
         this.objects = objects;
         this.environment = environment;
@@ -63,10 +70,18 @@ public final class SegmentSwapper {
         this.stored = SwapItem.read(items, partition);
     }
 
-    /** Reads the item, and finishes its swap. */
+    /**
+     * Reads the item, and finishes its swap.
+     *
+     * @param compression the topic's config. Each copy follows it, whatever form the old segments have.
+     */
     public static SegmentSwapper open(
-            ItemStore items, ObjectStore objects, RuntimeEnvironment environment, PartitionId partition) {
-        SegmentSwapper swapper = new SegmentSwapper(items, objects, environment, partition);
+            ItemStore items,
+            ObjectStore objects,
+            RuntimeEnvironment environment,
+            PartitionId partition,
+            SegmentCompression compression) {
+        SegmentSwapper swapper = new SegmentSwapper(items, objects, environment, partition, compression);
         swapper.stored.swap().filter(swap -> swapper.canFinish(swap.result())).ifPresent(swapper::finish);
         return swapper;
     }
@@ -128,8 +143,8 @@ public final class SegmentSwapper {
                 .mapToLong(LogSegment::oldestMs)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        try (SegmentRewriter rewriter =
-                new SegmentRewriter(objects, new BatchLoader(objects), partition, segments, this::newObjectId)) {
+        try (SegmentRewriter rewriter = new SegmentRewriter(
+                objects, new BatchLoader(objects), partition, segments, this::newObjectId, compression)) {
             return rewriter.copyFrom(fromOffset).with(new LogSegment.Swapped(fromOffset, oldestMs));
         }
     }
@@ -141,7 +156,7 @@ public final class SegmentSwapper {
      */
     public Optional<LogSegment> filter(LogSegment segment, Function<StoredBatch, Optional<StoredBatch>> filter) {
         try (SegmentRewriter rewriter = new SegmentRewriter(
-                objects, new BatchLoader(objects), partition, List.of(segment), this::newObjectId)) {
+                objects, new BatchLoader(objects), partition, List.of(segment), this::newObjectId, compression)) {
             return rewriter.run(filter).map(result -> result.with(segment.history()));
         }
     }

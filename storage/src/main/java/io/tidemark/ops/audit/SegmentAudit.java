@@ -2,13 +2,16 @@ package io.tidemark.ops.audit;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
+import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.RecordSummary;
 import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.FrameCodec;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -35,7 +38,7 @@ record SegmentAudit(
             return;
         }
         String key = segment.objectKey(partition.id());
-        if (!blocks.isEmpty() && !hasLength(key, segment.sizeBytes(), where)) {
+        if (!blocks.isEmpty() && !hasLength(key, segment.storedBytes(), where)) {
             return;
         }
         List<SpanAudit> spans = index.spansOf(segment);
@@ -66,7 +69,7 @@ record SegmentAudit(
                 && segment.lastOffset() >= partition.offsets().low()) {
             hasLength(
                     segment.objectKey(partition.id()),
-                    segment.sizeBytes(),
+                    segment.storedBytes(),
                     partition.name() + " segment " + segment.beginOffset());
         }
     }
@@ -75,7 +78,7 @@ record SegmentAudit(
     List<ObjectRange> rangesOf(LogSegment segment) {
         List<ObjectRange> ranges = new ArrayList<>();
         if (!segment.blocks().isEmpty() && areInOrder(blocks(segment))) {
-            ranges.add(endOf(segment.objectKey(partition.id()), segment.sizeBytes()));
+            ranges.add(endOf(segment.objectKey(partition.id()), segment.storedBytes()));
             ranges.addAll(partition.deep() ? EarlyDownloads.blocksIfSmall(partition.id(), segment) : List.of());
         }
         return ranges;
@@ -88,24 +91,26 @@ record SegmentAudit(
     /**
      * A block of a segment, and where it ends.
      *
-     * @param end position in the object of the first byte after the block
+     * @param end position in the plain segment of the first byte after the block
      * @param lastOffset the last offset that the block can contain, because the next block begins after it
      */
-    private record BlockRange(Block block, long end, long lastOffset) {
+    private record BlockRange(Block block, long end, long lastOffset, Optional<Frames> frames) {
         ObjectRange in(String key) {
-            return new ObjectRange(key, block.position(), Math.toIntExact(end - block.position()));
+            return frames.map(stored -> new ObjectRange(key, stored.storedPosition(), stored.storedBytes()))
+                    .orElseGet(() -> new ObjectRange(key, block.position(), Math.toIntExact(end - block.position())));
         }
     }
 
     private static List<BlockRange> blocks(LogSegment segment) {
         List<Block> blocks = segment.blocks();
+        List<Optional<Frames>> frames = segment.framesOfBlocks();
         List<BlockRange> ranges = new ArrayList<>();
         for (int i = 0; i + 1 < blocks.size(); i++) {
             Block next = blocks.get(i + 1);
-            ranges.add(new BlockRange(blocks.get(i), next.position(), next.baseOffset() - 1));
+            ranges.add(new BlockRange(blocks.get(i), next.position(), next.baseOffset() - 1, frames.get(i)));
         }
         if (!blocks.isEmpty()) {
-            ranges.add(new BlockRange(blocks.getLast(), segment.sizeBytes(), segment.lastOffset()));
+            ranges.add(new BlockRange(blocks.getLast(), segment.sizeBytes(), segment.lastOffset(), frames.getLast()));
         }
         return ranges;
     }
@@ -144,7 +149,10 @@ record SegmentAudit(
             return false;
         }
         try {
-            BlockContent content = readBlock(read.get(), block.position(), spans);
+            Bytes batches = range.frames()
+                    .map(frames -> decompress(frames, read.get(), spans))
+                    .orElse(read.get());
+            BlockContent content = readBlock(batches, block.position(), spans);
             if (!matches(content, range)) {
                 findings.add(
                         AuditRule.SEGMENT_MATCHES_ITEM, where, "the item has " + range + ", the object has " + content);
@@ -154,6 +162,15 @@ record SegmentAudit(
             findings.add(AuditRule.BATCH_IS_VALID, where, "object " + key + ": " + e.getMessage());
             return false;
         }
+    }
+
+    private static Bytes decompress(Frames frames, Bytes stored, List<SpanAudit> spans) {
+        byte[] content = new byte[frames.sizeBytes()];
+        FrameCodec.decompress(stored, ByteBuffer.wrap(content));
+        for (Frames frame : frames.split(stored)) {
+            spans.forEach(audit -> audit.check(frame));
+        }
+        return Bytes.wrap(content);
     }
 
     private boolean matches(BlockContent content, BlockRange range) {

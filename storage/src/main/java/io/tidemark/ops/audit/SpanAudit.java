@@ -1,5 +1,6 @@
 package io.tidemark.ops.audit;
 
+import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.Places;
 import io.tidemark.layout.Span;
@@ -33,6 +34,10 @@ final class SpanAudit {
                 places.last().lastOffset() <= segment.lastOffset()
                         && places.last().end() <= segment.sizeBytes(),
                 "has a span after the end of its segment");
+        require(places.compression() == segment.compression(), "differs from its segment in compression");
+        require(
+                places.last().frames().map(Frames::storedEnd).orElse(0) <= segment.storedBytes(),
+                "has a frame after the end of its object");
         segment.blocks().forEach(this::checkBlockBegin);
     }
 
@@ -43,6 +48,19 @@ final class SpanAudit {
                     Long.signum(span.baseOffset() - block.baseOffset())
                             == Integer.signum(span.position() - block.position()),
                     "has a span in the wrong block");
+        }
+    }
+
+    /** Takes a single frame of the segment's object. */
+    void check(Frames frame) {
+        if (frame.end() <= spans.getFirst().position()
+                || frame.position() >= spans.getLast().end()) {
+            return;
+        }
+        for (Span span : spans) {
+            if (span.position() < frame.end() && span.end() > frame.position()) {
+                require(span.frames().equals(Optional.of(frame)), "has a span with a wrong frame");
+            }
         }
     }
 

@@ -219,7 +219,8 @@ final class ErasureRepeater {
 
     private void rewriteSegments(Search search, Found found) {
         PartitionId partition = search.partition();
-        SegmentSwapper swapper = SegmentSwapper.open(items, objects, environment, partition);
+        SegmentSwapper swapper = SegmentSwapper.open(
+                items, objects, environment, partition, search.topic().config().segmentCompression());
         requireUnchanged(swapper.prepare(), partition);
         swapper.allowGaps();
         // The batch locations in the time index name the old objects. Maintenance then adds the new ones.

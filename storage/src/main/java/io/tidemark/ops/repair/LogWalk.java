@@ -160,7 +160,7 @@ final class LogWalk {
     private boolean hasItsLength(LogSegment segment) {
         try {
             return stores.objects()
-                    .get(segment.objectKey(partition), segment.sizeBytes() - 1, 2)
+                    .get(segment.objectKey(partition), segment.storedBytes() - 1, 2)
                     .filter(end -> end.size() == 1)
                     .isPresent();
         } catch (CorruptBatchException e) {

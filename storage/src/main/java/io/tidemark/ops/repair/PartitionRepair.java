@@ -95,7 +95,7 @@ final class PartitionRepair {
         if (steps.mergeTo() >= 0) {
             findUncommitted(head)
                     .filter(ahead -> isSound(ahead, head))
-                    .ifPresent(ahead -> commit(stores.items(), ahead));
+                    .ifPresent(ahead -> commit(stores.items(), ahead, head));
             require(head().offsets().merged() == steps.mergeFrom());
         }
     }
@@ -150,7 +150,7 @@ final class PartitionRepair {
             return false;
         }
         if (ahead.isPresent() && (ahead.get().lastOffset() < head.offsets().low() || isSound(ahead.get(), head))) {
-            commit(items, ahead.get());
+            commit(items, ahead.get(), head);
             return true;
         }
         LogSegment mended = mend(swapper, head, head.offsets().merged(), pages);
@@ -160,7 +160,7 @@ final class PartitionRepair {
                         .storeAfterReservation(mended, stores.environment().random())
                         .filter(stored -> stored.object().equals(mended.object()))
                         .isPresent()));
-        commit(items, mended);
+        commit(items, mended, head);
         pages.forEach(page -> items.delete(BatchReferencePage.key(partition, page.beginOffset()), List.of()));
         return true;
     }
@@ -194,8 +194,8 @@ final class PartitionRepair {
         }
     }
 
-    private void commit(ItemStore items, LogSegment segment) {
-        require(new MergeCommit(items, partition).commit(segment).isPresent());
+    private void commit(ItemStore items, LogSegment segment, PartitionHead head) {
+        require(new MergeCommit(items, partition).commit(segment, head).isPresent());
     }
 
     /** The new segments have no places in the time index, and the key index has noted that it could not read the old ones. */
@@ -226,7 +226,12 @@ final class PartitionRepair {
     }
 
     private SegmentSwapper openSwapper(ItemStore items) {
-        return SegmentSwapper.open(items, stores.objects(), stores.environment(), partition);
+        return SegmentSwapper.open(
+                items,
+                stores.objects(),
+                stores.environment(),
+                partition,
+                plan.topic().config().segmentCompression());
     }
 
     private Optional<LogSegment> findUncommitted(PartitionHead head) {

@@ -87,8 +87,13 @@ final class SegmentMender implements AutoCloseable {
 
     private void add(StoredBatch batch, long minTimestampMs) {
         if (writer.isEmpty()) {
-            writer = Optional.of(
-                    new SegmentWriter(stores.objects(), plan.partition(), beginOffset, batch.baseOffset(), object));
+            writer = Optional.of(new SegmentWriter(
+                    stores.objects(),
+                    plan.partition(),
+                    beginOffset,
+                    batch.baseOffset(),
+                    object,
+                    plan.topic().config().segmentCompression()));
         }
         writer.get().add(batch, minTimestampMs);
         writtenOffsets += batch.recordCount();

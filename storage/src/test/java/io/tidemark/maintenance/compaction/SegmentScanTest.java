@@ -14,6 +14,7 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.util.Collections;
@@ -65,7 +66,8 @@ final class SegmentScanTest {
                 loader,
                 partition,
                 List.of(segment),
-                () -> ObjectId.create(env.now(), env.environment().random()))) {
+                () -> ObjectId.create(env.now(), env.environment().random()),
+                SegmentCompression.ZSTD)) {
             result = rewriter.run(batch -> Optional.of(batch).filter(kept -> !removed.contains(kept.baseOffset())))
                     .orElseThrow();
         }

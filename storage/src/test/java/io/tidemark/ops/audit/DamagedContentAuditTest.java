@@ -6,10 +6,12 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
+import io.tidemark.layout.RecordSummary;
 import io.tidemark.layout.TimeIndexEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,10 +84,13 @@ final class DamagedContentAuditTest extends AuditTestLog {
     void auditReportsSegmentItemThatDoesNotMatchItsObject() {
         LogSegment segment = segment();
         Block block = segment.blocks().get(0);
+        RecordSummary records = block.records().orElseThrow();
+        Optional<RecordSummary> earlier =
+                Optional.of(new RecordSummary(records.count(), records.minTimestampMs(), records.maxTimestampMs() - 1));
         for (Block wrong : List.of(
-                new Block(1, 0, block.maxTimestampMs()),
-                new Block(0, 0, block.maxTimestampMs() - 1),
-                new Block(0, 0, block.maxTimestampMs() + 1))) {
+                new Block(1, 0, block.maxTimestampMs(), block.records(), block.storedBytes()),
+                new Block(0, 0, block.maxTimestampMs() - 1, earlier, block.storedBytes()),
+                new Block(0, 0, block.maxTimestampMs() + 1, block.records(), block.storedBytes()))) {
             putSegment(new LogSegment(0, MERGED - 1, segment.object(), segment.sizeBytes(), 5, List.of(wrong)));
             String key = segment.objectKey(partition);
             copy(key, segment().objectKey(partition));

@@ -33,6 +33,7 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.PlainObjects;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
@@ -899,7 +900,7 @@ final class LogCopyTest {
             }
             hasAsked.add(!risksOfANewCopy().isEmpty());
             hasSecret.add(target.keys("").stream()
-                    .map(key -> target.objects().get(key, 0, 1 << 20).orElseThrow())
+                    .map(key -> PlainObjects.read(target.objects(), key))
                     .anyMatch(content -> content.utf8().contains("secret")));
         }
 

@@ -42,6 +42,7 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.topic.SegmentCompression;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,7 +211,7 @@ final class LogRepairTest {
                 .isEqualTo(40);
 
         assertThat(calls.calls())
-                .filteredOn(call -> call.key().endsWith(".log"))
+                .filteredOn(call -> call.key().endsWith(".log.zst"))
                 .hasSize(1);
     }
 
@@ -381,7 +382,8 @@ final class LogRepairTest {
         RepairPlan plan = live.plans(ALONE).get(0);
         FaultInjector calls = new FaultInjector()
                 .beforeFirst(
-                        call -> call.isWrite() && call.key().endsWith(".log"), () -> live.passes(Duration.ofDays(2)));
+                        call -> call.isWrite() && call.key().endsWith(".log.zst"),
+                        () -> live.passes(Duration.ofDays(2)));
 
         assertThatThrownBy(() -> live.repairer(ALONE, calls).repair(plan)).hasMessageContaining("over an hour");
         assertThat(live.head().offsets().merged()).isZero();
@@ -471,7 +473,8 @@ final class LogRepairTest {
         LogIterator.ofSegments(items, live.partition, 0, 2).forEachRemaining(segments::add);
         ItemStore stopping = live.env.items(
                 new FaultInjector().fail(call -> call.isWrite() && call.key().contains("S#")));
-        SegmentSwapper join = SegmentSwapper.open(stopping, live.env.objects(), live.environment(), live.partition);
+        SegmentSwapper join = SegmentSwapper.open(
+                stopping, live.env.objects(), live.environment(), live.partition, SegmentCompression.ZSTD);
         assertThatThrownBy(() -> join.swap(segments, join.copy(segments, 0), join.state()))
                 .isInstanceOf(StoreUnavailableException.class);
         live.lose(0);
@@ -493,7 +496,8 @@ final class LogRepairTest {
         String second = LogSegment.key(live.partition, 1).sortKey();
         ItemStore stopping = live.env.items(
                 new FaultInjector().fail(call -> call.isWrite() && call.key().contains(second)));
-        SegmentSwapper join = SegmentSwapper.open(stopping, live.env.objects(), live.environment(), live.partition);
+        SegmentSwapper join = SegmentSwapper.open(
+                stopping, live.env.objects(), live.environment(), live.partition, SegmentCompression.ZSTD);
         assertThatThrownBy(() -> join.swap(segments, join.copy(segments, 0), join.state()))
                 .isInstanceOf(StoreUnavailableException.class);
         assertThat(live.plans(ALONE)).isEmpty();

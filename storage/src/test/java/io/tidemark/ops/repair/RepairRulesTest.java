@@ -257,7 +257,7 @@ final class RepairRulesTest {
         FaultInjector calls = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == StoreCall.CallType.BEGIN_OBJECT,
-                        () -> new MergeCommit(live.env.items(), live.partition).commit(ahead));
+                        () -> new MergeCommit(live.env.items(), live.partition).commit(ahead, live.head()));
 
         repair(calls);
 

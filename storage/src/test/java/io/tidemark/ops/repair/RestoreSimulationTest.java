@@ -12,11 +12,13 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.SegmentForms;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.topic.SegmentCompression;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.time.Instant;
@@ -341,6 +343,11 @@ final class RestoreSimulationTest {
             switch (random.nextInt(20)) {
                 case 0 -> log.deleteBefore(Math.min(log.head().offsets().high(), log.low() + random.nextInt(12)));
                 case 1 -> log.setPolicy(random.nextBoolean() ? "delete" : "compact,delete");
+                case 2 ->
+                    SegmentForms.configure(
+                            log.process(),
+                            RestorableLog.ORDERS.topic(),
+                            random.nextBoolean() ? SegmentCompression.NONE : SegmentCompression.ZSTD);
                 default -> IntStream.range(0, 1 + random.nextInt(3)).forEach(i -> write(log, random, round));
             }
             log.passes(Duration.ofMinutes(random.nextInt(60 * maxHours)));

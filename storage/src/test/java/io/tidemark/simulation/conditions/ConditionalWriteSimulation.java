@@ -167,6 +167,7 @@ final class ConditionalWriteSimulation {
             process.ask(log -> log.deleteRecords(new DeleteRecordsRequest(TOPIC, List.of(deletion))));
             return;
         }
+        env.chooseSegmentForm(TOPIC);
         Set<MaintenanceStepName> steps = random.nextBoolean()
                 ? Set.copyOf(MOVING_STEPS)
                 : Set.of(MOVING_STEPS.get(random.nextInt(MOVING_STEPS.size())));

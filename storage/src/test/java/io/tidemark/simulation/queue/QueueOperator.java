@@ -79,6 +79,7 @@ record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyPro
 
     private void maintain() {
         PartitionHead.Offsets before = env.head(0).offsets();
+        env.chooseSegmentForm(QUEUE.topic());
         env.maintain(
                 StoreInterceptor.NONE, new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(QUEUE.topic())));
         PartitionHead.Offsets after = env.head(0).offsets();

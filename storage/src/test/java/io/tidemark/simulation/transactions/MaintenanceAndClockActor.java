@@ -9,6 +9,7 @@ import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
@@ -38,6 +39,7 @@ final class MaintenanceAndClockActor implements Runnable {
     private final TransactionSimulationModel model;
     private final Time time;
     private final Random random;
+    private final TestEnvironment env;
 
     /**
      * Clock of the simulation, and how far it may jump.
@@ -46,7 +48,9 @@ final class MaintenanceAndClockActor implements Runnable {
      */
     record Time(ManualClock clock, List<Duration> jumps) {}
 
-    MaintenanceAndClockActor(SimulatedProcess process, TransactionSimulationModel model, Time time, Random random) {
+    MaintenanceAndClockActor(
+            SimulatedProcess process, TransactionSimulationModel model, Time time, Random random, TestEnvironment env) {
+        this.env = env;
         this.process = process;
         this.model = model;
         this.time = time;
@@ -56,6 +60,7 @@ final class MaintenanceAndClockActor implements Runnable {
     @Override
     public void run() {
         for (int i = 0; i < STEPS; i++) {
+            env.chooseSegmentForm(TopicEnvironment.TOPIC);
             switch (random.nextInt(8)) {
                 case 0, 1, 2 -> maintainDuePartitions();
                 case 3 -> maintain(EnumSet.copyOf(STRUCTURAL));

@@ -144,7 +144,7 @@ final class TransactionSimulation {
                     IsolationLevel.READ_COMMITTED,
                     random()));
             actors.add(new MaintenanceAndClockActor(
-                    process(), model, new MaintenanceAndClockActor.Time(env.clock(), jumps), random()));
+                    process(), model, new MaintenanceAndClockActor.Time(env.clock(), jumps), random(), env));
         }
         int partition = random.nextInt(model.partitionCount());
         actors.add(new IsolationLevelConsumerActor(
