@@ -9,13 +9,18 @@ import io.tidemark.TestProcess;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.TestDependencies;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.search.EventFilter;
+import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.functions.invocation.LambdaCalls;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.SeededTestRunner;
@@ -39,6 +44,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.crac.Context;
@@ -47,6 +54,7 @@ import org.crac.Resource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapStartHooksTest {
     private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
@@ -98,6 +106,35 @@ class SnapStartHooksTest {
                 .anyMatch(call -> call.toString().contains("data/"))
                 .anyMatch(call -> call.toString().contains("segments/"));
         assertThat(seen.calls()).anyMatch(call -> call.toString().contains("B#"));
+    }
+
+    /** Otherwise the first request would load the classes and the native code of zstd. */
+    @ParameterizedTest
+    @ValueSource(strings = {"produce", "lookup", "fetch", "queues", "deliver", "maintenance", "admin"})
+    @Exhaustive
+    void warmupOfEachFunctionThatMayReadSegmentsReadsACompressedOne(String handler) {
+        SubscriberInvocationConfig delivery = new SubscriberInvocationConfig(
+                _ -> Optional.empty(), 10, (_, _) -> new SubscriberInvoker.Answer.Handled(), _ -> {}, _ -> {});
+        FaultInjector seen = new FaultInjector().local();
+        AtomicBoolean isPrepared = new AtomicBoolean();
+        List<String> read = new CopyOnWriteArrayList<>();
+        seen.afterEach(call -> {
+            if (isPrepared.get() && call.kind() == StoreCall.CallType.GET_OBJECT) {
+                read.add(call.key());
+            }
+        });
+        SnapStartWarmup warmup =
+                new SnapStartWarmup(environment, NOW, Optional.empty(), Optional.of(1), (objects, items, own) -> {
+                    TestProcess process = new TestProcess(new InterceptedObjectStore(objects, seen), items, own);
+                    process.useFilters(EventFilter.compiler(new SchemaRegistry(process.registryStore()).lookup()));
+                    return TestDependencies.of(process, SnapStartWarmup.CLUSTER, own.clock())
+                            .with(delivery);
+                });
+
+        // The last round follows, so the reads that prepare the topics do not count.
+        warmup.handler(handler, () -> isPrepared.set(true));
+
+        assertThat(read).anyMatch(key -> key.endsWith(".log.zst"));
     }
 
     @ParameterizedTest

@@ -18,4 +18,21 @@ class RandomRequestsMatchKafkaIT {
                     4, 300, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.of(broker)).run());
         }
     }
+
+    /** The seeds decide whether maintenance writes plain, compressed or mixed segments. */
+    @Test
+    void resultsFromSegmentsOfEachFormMatchKafka() throws InterruptedException {
+        try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {
+            SeededTestRunner.forEach(3, 30, seed -> {
+                // The broker may still be deleting the topic that the other test has for a seed.
+                long own = -seed;
+                new RandomRequestsCheck(
+                                own,
+                                TestStores.inMemory(),
+                                Optional.of(broker),
+                                (stores, clock) -> LogWithRandomMaintenance.over(stores, clock, own))
+                        .run();
+            });
+        }
+    }
 }

@@ -70,6 +70,24 @@ abstract class KeyIndexRoutesTest {
     }
 
     @Test
+    void mergeOnS3LowersOnlyTheStoredSize() {
+        append(0, 40);
+        JsonNode before = api.get(TOPIC + "/partitions/1").json();
+
+        maintain();
+
+        JsonNode after = api.get(TOPIC + "/partitions").json().at("/data/1");
+        assertThat(before.required("stored_bytes")).isEqualTo(before.required("size_bytes"));
+        assertThat(after.required("size_bytes")).isEqualTo(before.required("size_bytes"));
+        assertThat(after.required("stored_bytes").asLong())
+                .isBetween(1L, after.required("size_bytes").asLong() / 2);
+        assertThat(api.get(TOPIC + "/configs").json().path("data"))
+                .filteredOn(config -> config.path("name").asText().equals(TopicConfig.SEGMENT_COMPRESSION))
+                .map(config -> config.path("value").asText() + " " + config.path("is_default"))
+                .containsExactly("zstd true");
+    }
+
+    @Test
     void eachPartitionHasAStatusButOnlyWithTheConfig() {
         env.create("wide", 201, Map.of(TopicConfig.KEY_INDEX, "true"));
         env.create("plain", 1, Map.of());

@@ -44,6 +44,30 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
+    void storedSizeStandsNextToTheSizeAfterACompressedMerge() throws IOException {
+        // With these configs, maintenance merges at once.
+        admin.send("POST", "topics/" + topic + "/configs:alter", """
+                {'data':[{'name':'tidemark.segment.compression','value':'zstd'},
+                         {'name':'cleanup.policy','value':'compact'},{'name':'segment.ms','value':'1'}]}""");
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{'key':{'type':'STRING','data':'k'},'value':{'type':'STRING','data':'" + "tea ".repeat(5_000) + "'}}");
+        admin.json("POST", "/2015-03-31/functions/maintenance/invocations", "{'topics':['" + topic + "']}");
+        JsonNode partition = admin.json("GET", "topics/" + topic + "/partitions/0", "");
+        String stored = partition.required("stored_bytes").asInt() + " B";
+        assertThat(partition.required("stored_bytes").asInt()).isLessThan(1_000);
+
+        open(ADMIN, "topics/" + topic + "?tab=partitions");
+
+        user.sees(".partitions", "Size Stored");
+        user.sees(".partitions", "KB " + stored);
+        user.sees("main", "KB, stored as " + stored);
+        user.looksAt("stored-size");
+    }
+
+    @Test
     void topicIsCreatedAfterAnInvalidNameIsCorrected() {
         open(ADMIN, "");
         user.click("New topic");
