@@ -103,7 +103,9 @@ runpy.run_path("examples/outbox_relay.py")
 def extract(root):
     for page in PAGES:
         for name, code in re.findall(r"^```\w+ (\S+)\n(.*?)^```", (root / page).read_text(), re.MULTILINE | re.DOTALL):
-            max_lines = MAX_LINES_OF_A_RECIPE if page in (RECIPES, OUTBOX) or name.lower().startswith("account.") else MAX_LINES
+            max_lines = (
+                MAX_LINES_OF_A_RECIPE if page in (RECIPES, OUTBOX) or name.lower().startswith("account.") else MAX_LINES
+            )
             max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
             max_lines = MAX_LINES_OF_THE_GROUPS if name == "by_key.py" else max_lines
             max_lines = MAX_LINES_OF_THE_INBOX if name == "inbox.py" else max_lines
