@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Exhaustive;
 import io.tidemark.store.ConditionWaiter;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +25,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -35,6 +42,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Exhaustive
 class TidemarkServerIT {
@@ -66,6 +74,31 @@ class TidemarkServerIT {
         server.close();
 
         ConditionWaiter.until(() -> threadsOf(group), List::isEmpty);
+    }
+
+    @Test
+    void consumerOfTheGuideStartsAtTheFirstMatchOrElseAtTheEnd(@TempDir Path directory) throws Exception {
+        Instant start = Instant.now().minusSeconds(3600);
+        long startMs = start.toEpochMilli();
+        try (TidemarkServer server = TidemarkServer.start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrapServers()));
+                KafkaProducer<String, String> producer = producer(server);
+                KafkaConsumer<String, String> consumer = consumer(server)) {
+            admin.createTopics(List.of(new NewTopic("groceries", 2, (short) 1)))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>("groceries", 0, startMs - 1, "tea", "old"))
+                    .get();
+            producer.send(new ProducerRecord<>("groceries", 0, startMs, "tea", "match"))
+                    .get();
+            producer.send(new ProducerRecord<>("groceries", 1, startMs - 1, "rice", "old"))
+                    .get();
+
+            startAtTime(directory, consumer, "groceries", start);
+
+            assertThat(consumer.position(new TopicPartition("groceries", 0))).isEqualTo(1);
+            assertThat(consumer.position(new TopicPartition("groceries", 1))).isEqualTo(1);
+        }
     }
 
     @Test
@@ -165,6 +198,26 @@ class TidemarkServerIT {
                     .next();
 
             assertThat(config.get("group.initial.rebalance.delay.ms").value()).isEqualTo("0");
+        }
+    }
+
+    /** Compiles the Java block of docs/kafka-clients.md, and calls its method. */
+    private static void startAtTime(Path directory, Consumer<?, ?> consumer, String topic, Instant start)
+            throws Exception {
+        Matcher code = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("../docs/kafka-clients.md")));
+        assertThat(code.find()).isTrue();
+        Path source = Files.writeString(directory.resolve("StartAtTime.java"), code.group(1));
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-cp", System.getProperty("java.class.path"), source.toString());
+        assertThat(status).isZero();
+
+        URL[] classes = {directory.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(classes, Consumer.class.getClassLoader())) {
+            Method assign = loader.loadClass("StartAtTime")
+                    .getDeclaredMethod("assign", Consumer.class, String.class, Instant.class);
+            assign.setAccessible(true);
+            assign.invoke(null, consumer, topic, start);
         }
     }
 
