@@ -1,5 +1,5 @@
 output "policy_json" {
-  description = "The policy, for the argument policy of an aws_iam_policy."
+  description = "The policy document, for the policy argument of an aws_iam_policy."
   value       = local.policy_json
 
   precondition {

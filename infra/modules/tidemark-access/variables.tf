@@ -1,5 +1,5 @@
 variable "api_execution_arn" {
-  description = "The output api_execution_arn of the module tidemark."
+  description = "The api_execution_arn output of the tidemark module."
   type        = string
   nullable    = false
 
@@ -10,7 +10,7 @@ variable "api_execution_arn" {
 }
 
 variable "cluster_id" {
-  description = "The output cluster_id of the module tidemark."
+  description = "The cluster_id output of the tidemark module."
   type        = string
   nullable    = false
 
@@ -27,7 +27,7 @@ locals {
 }
 
 variable "write" {
-  description = "Topics to which the caller may write."
+  description = "Topics that the caller may write to."
   type        = list(string)
   default     = []
   nullable    = false
@@ -51,7 +51,7 @@ variable "read" {
 }
 
 variable "work" {
-  description = "Existing queues whose records the caller may receive and acknowledge: the groups for each topic, such as { jobs = [\"packers\"] }."
+  description = "Existing queues whose records the caller may receive and acknowledge, as a map from topic to groups, such as { jobs = [\"packers\"] }."
   type        = map(list(string))
   default     = {}
   nullable    = false
@@ -70,7 +70,7 @@ variable "work" {
 }
 
 variable "erase" {
-  description = "Topics from which the caller may erase keys with tidemark erase. The caller can also read them, and read and erase their dead letters and those of all queues."
+  description = "Topics from which the caller may erase keys with tidemark erase. The caller can also read these topics, and can read and erase their dead letters and the dead letters of all queues."
   type        = list(string)
   default     = []
   nullable    = false
@@ -82,7 +82,7 @@ variable "erase" {
 }
 
 variable "load" {
-  description = "Existing topics into which the caller may load files with tidemark load. The caller can also read them, read all schemas, and read and write the notes of all loads."
+  description = "Existing topics into which the caller may load files with tidemark load. The caller can also read these topics, read all schemas, and read and write the checkpoints of all loads."
   type        = list(string)
   default     = []
   nullable    = false
@@ -94,7 +94,7 @@ variable "load" {
 }
 
 variable "replay" {
-  description = "Subscriptions to which the caller may send old records again with tidemark subscriptions replay: the names for each topic, such as { orders = [\"billing\"] }. The caller can also count and so search the records."
+  description = "Subscriptions to which the caller may resend old records with tidemark subscriptions replay, as a map from topic to subscription names, such as { orders = [\"billing\"] }. The caller can also count the topic's records, which makes it possible to search them."
   type        = map(list(string))
   default     = {}
   nullable    = false

@@ -1,5 +1,5 @@
 variable "name" {
-  description = "Prefix of all resource names. Must be unique in the account and region."
+  description = "Prefix for all resource names. Must be unique within the account and region."
   type        = string
   default     = "tidemark"
 
@@ -16,7 +16,7 @@ variable "name" {
 }
 
 variable "cluster_id" {
-  description = "Id of the cluster in every path: /v3/clusters/{cluster_id}/…"
+  description = "Cluster ID that appears in every API path: /v3/clusters/{cluster_id}/…"
   type        = string
   default     = "tidemark"
 
@@ -27,7 +27,7 @@ variable "cluster_id" {
 }
 
 variable "tags" {
-  description = "More tags for all resources. The module itself sets Application and Deployment."
+  description = "Additional tags for all resources. The module itself sets the Application and Deployment tags."
   type        = map(string)
   default     = {}
 
@@ -60,7 +60,7 @@ variable "tags" {
 }
 
 variable "kms_key_arns" {
-  description = "Your own KMS keys for the table, the bucket, the logs and the queue. Without a key, AWS's keys encrypt them."
+  description = "Customer managed KMS keys for the DynamoDB table, the S3 bucket, the log groups and the SQS dead-letter queue. A resource without a key is encrypted with AWS's own keys."
   type = object({
     table  = optional(string)
     bucket = optional(string)
@@ -79,7 +79,7 @@ variable "kms_key_arns" {
 }
 
 variable "permissions_boundary" {
-  description = "ARN of the policy that limits all roles of the module."
+  description = "ARN of the policy to use as the permissions boundary for all of the module's IAM roles."
   type        = string
   default     = null
 
@@ -92,7 +92,7 @@ variable "permissions_boundary" {
 # Functions
 
 variable "package_file" {
-  description = "Path of function.zip, the package with all functions. The module uploads it to functions/ in its bucket. Or give s3_bucket and s3_key."
+  description = "Path to function.zip, the deployment package that contains all functions. The module uploads it to functions/ in its bucket. Alternatively, set s3_bucket and s3_key."
   type        = string
   default     = null
 
@@ -112,25 +112,25 @@ variable "package_file" {
 }
 
 variable "s3_bucket" {
-  description = "Bucket that holds function.zip, in the region of the functions."
+  description = "S3 bucket that contains function.zip. It must be in the same region as the functions."
   type        = string
   default     = null
 }
 
 variable "s3_key" {
-  description = "Key of function.zip in s3_bucket. Use a new key for each release: Terraform does not see a new object under an old key."
+  description = "Key of function.zip in s3_bucket. Use a new key for each release, because Terraform does not detect a new object under an existing key."
   type        = string
   default     = null
 }
 
 variable "s3_object_version" {
-  description = "Version of the object, if s3_bucket has versioning."
+  description = "Version of the function.zip object, if s3_bucket has versioning enabled."
   type        = string
   default     = null
 }
 
 variable "runtime" {
-  description = "Java runtime of the functions. The package needs java25."
+  description = "Lambda runtime for the functions. The package requires java25."
   type        = string
   default     = "java25"
 
@@ -141,7 +141,7 @@ variable "runtime" {
 }
 
 variable "architecture" {
-  description = "Processor of the functions and the server. arm64 costs 20 % less."
+  description = "CPU architecture of the functions and the servers. arm64 costs 20% less."
   type        = string
   default     = "arm64"
 
@@ -152,7 +152,7 @@ variable "architecture" {
 }
 
 variable "memory_mb" {
-  description = "Memory of each function in MB. More memory also gives more processor time: 1769 MB are one core."
+  description = "Memory size of each function in MB. Lambda allocates CPU in proportion to memory, and 1769 MB corresponds to one vCPU."
   type = object({
     produce      = optional(number, 1769)
     lookup       = optional(number, 1024)
@@ -174,7 +174,7 @@ variable "memory_mb" {
 }
 
 variable "subscriber_functions" {
-  description = "ARNs of the functions that subscriptions and queues may call, without a version or an alias. Without any, nothing calls a function."
+  description = "ARNs of the Lambda functions that subscriptions and queues may invoke, without a version or an alias. If the list is empty, no function is invoked."
   type        = list(string)
   default     = []
 
@@ -189,7 +189,7 @@ variable "subscriber_functions" {
 
 # With an object type, Terraform would drop a mistyped field without a word. The function admin refuses it.
 variable "topics" {
-  description = "Topics to create and change, by name, with their partitions, configs, subscriptions and queues. Nothing is ever deleted. See docs/topics-as-code.md."
+  description = "Topics to create and update, keyed by name, with their partitions, configs, subscriptions and queues. Nothing is ever deleted. See docs/topics-as-code.md."
   type        = any
   default     = {}
   nullable    = false
@@ -201,7 +201,7 @@ variable "topics" {
 }
 
 variable "max_subscribed_partitions" {
-  description = "How many partitions all subscriptions together may have. Each can occupy one run of deliver and one of your function, so keep it below half of the account's concurrent executions. It also limits how many queues can have a function."
+  description = "Maximum total number of partitions across all subscriptions. Each partition can occupy one concurrent execution of deliver and one of your function, so keep this below half of the account's concurrency quota. It also limits how many queues can have a function."
   type        = number
   default     = 100
 
@@ -212,13 +212,13 @@ variable "max_subscribed_partitions" {
 }
 
 variable "snap_start" {
-  description = "Start functions from a snapshot, which is faster than starting Java."
+  description = "Whether to use Lambda SnapStart, which starts functions from a snapshot and is faster than starting a JVM."
   type        = bool
   default     = true
 }
 
 variable "environment" {
-  description = "More environment variables for all functions."
+  description = "Additional environment variables for all functions."
   type        = map(string)
   default     = {}
 
@@ -271,13 +271,13 @@ variable "environment" {
 }
 
 variable "tracing" {
-  description = "Let the functions in traced_functions send traces to X-Ray."
+  description = "Whether the functions in traced_functions send traces to X-Ray."
   type        = bool
   default     = true
 }
 
 variable "traced_functions" {
-  description = "The functions that send traces. Without it, only admin does. With few requests, traces almost double the price of a small write."
+  description = "Functions that send traces. By default, only admin does. At low request rates, tracing almost doubles the price of a small write."
   type        = set(string)
   default     = null
 
@@ -293,7 +293,7 @@ variable "traced_functions" {
 }
 
 variable "metrics_namespace" {
-  description = "CloudWatch namespace for the metrics of the functions, which cost extra. Empty for no metrics."
+  description = "CloudWatch namespace for the functions' custom metrics, which cost extra. Set it to an empty string to disable them."
   type        = string
   default     = "Tidemark"
 
@@ -304,7 +304,7 @@ variable "metrics_namespace" {
 }
 
 variable "metric_lines" {
-  description = "Which calls write a line of metrics to the log: all, or essential. With essential, a request that succeeds writes none. Errors are still logged, and all alarms work. Without it, essential applies if there is a metrics_namespace."
+  description = "Which invocations write a log line with metrics: all or essential. With essential, successful requests write no such line, but errors are still logged and all alarms work. The default is essential if metrics_namespace is not empty."
   type        = string
   default     = null
 
@@ -320,7 +320,7 @@ variable "metric_lines" {
 }
 
 variable "platform_log_level" {
-  description = "Level of the lines that Lambda itself writes: DEBUG, INFO or WARN. INFO has two lines for each call. WARN has only calls that crash or time out. Tidemark's own lines stay."
+  description = "Level of Lambda's own platform logs: DEBUG, INFO or WARN. INFO writes two lines per invocation. WARN logs only invocations that crash or time out. Tidemark's own log lines are not affected."
   type        = string
   default     = "WARN"
   nullable    = false
@@ -332,7 +332,7 @@ variable "platform_log_level" {
 }
 
 variable "access_log" {
-  description = "Fields of the API's access log: full, or short. short has only the request id, the route, the status and the errors, and so does not say who has called."
+  description = "Fields in the API's access log: full or short. short has only the request ID, the route, the status and any errors, so it does not identify the caller."
   type        = string
   default     = "full"
   nullable    = false
@@ -344,7 +344,7 @@ variable "access_log" {
 }
 
 variable "log_retention_days" {
-  description = "Days until log lines are deleted, for the functions, the server and the access log."
+  description = "Retention in days for the logs of the functions and the servers, and for the access log."
   type        = number
   default     = 30
 
@@ -360,7 +360,7 @@ variable "log_retention_days" {
 # Storage
 
 variable "table_name" {
-  description = "Name of the table if it is not {name}-log, for example after a restore."
+  description = "Name of the DynamoDB table, if it is not {name}-log, for example after a restore."
   type        = string
   default     = null
 
@@ -371,7 +371,7 @@ variable "table_name" {
 }
 
 variable "table_capacity" {
-  description = "Fixed capacity of the table in units a second, which is cheaper for steady traffic. The command tidemark cost prints the values. Without it, the table is on demand."
+  description = "Provisioned capacity of the DynamoDB table in units per second, which is cheaper for steady traffic. The tidemark cost command recommends values. By default, the table uses on-demand capacity."
   type = object({
     write_units = number
     read_units  = number
@@ -387,25 +387,25 @@ variable "table_capacity" {
 }
 
 variable "table_deletion_protection" {
-  description = "Protect the table from deletion. To destroy it, set this to false and apply first."
+  description = "Whether to protect the DynamoDB table from deletion. To destroy the table, first set this to false and apply."
   type        = bool
   default     = true
 }
 
 variable "bucket_force_destroy" {
-  description = "Allow destroy to delete the bucket with all records."
+  description = "Whether terraform destroy may delete the bucket together with all of its records."
   type        = bool
   default     = false
 }
 
 variable "bucket_versioning" {
-  description = "Keep deleted objects for some time. A table that is restored to more than 24 hours ago can need them."
+  description = "Whether to enable S3 versioning, which keeps deleted objects for bucket_noncurrent_days. A DynamoDB table that is restored to a point more than 24 hours ago may need those objects."
   type        = bool
   default     = false
 }
 
 variable "bucket_noncurrent_days" {
-  description = "Days until deleted objects are removed, with versioning. The table can be restored to any time in the last 35 days."
+  description = "Days for which deleted objects are kept when versioning is enabled. The DynamoDB table can be restored to any point in the last 35 days."
   type        = number
   default     = 36
 
@@ -418,7 +418,7 @@ variable "bucket_noncurrent_days" {
 # API
 
 variable "authorization" {
-  description = "How callers identify themselves: AWS_IAM for signed requests, with permissions by method and path, or JWT for bearer tokens."
+  description = "How callers authenticate: AWS_IAM for signed requests, with permissions by method and path, or JWT for bearer tokens."
   type        = string
   default     = "AWS_IAM"
 
@@ -434,7 +434,7 @@ variable "authorization" {
 }
 
 variable "jwt" {
-  description = "For authorization JWT: the issuer, the audiences, and the scopes that each function requires. produce, lookup, fetch, transactions and admin must each require a scope. Without scopes of their own, schemas and queues require those of admin."
+  description = "Settings for JWT authorization: the issuer, the audiences, and the scopes that each function requires. produce, lookup, fetch, transactions and admin must each require a scope. Unless they have their own scopes, schemas and queues require those of admin."
   type = object({
     issuer   = string
     audience = list(string)
@@ -471,7 +471,7 @@ variable "jwt" {
 }
 
 variable "throttle" {
-  description = "Requests per second, and burst size, that each route accepts. Above that it answers 429."
+  description = "Rate limit in requests per second, and burst size, for each route. Requests above the limit get status 429."
   type = object({
     rate_per_second = optional(number, 500)
     burst           = optional(number, 1000)
@@ -485,7 +485,7 @@ variable "throttle" {
 }
 
 variable "route_throttles" {
-  description = "Other limits for single routes. The key is an operation of routes.json, such as createTopic."
+  description = "Overrides of throttle for individual routes. Each key is an operation in routes.json, such as createTopic."
   type = map(object({
     rate_per_second = number
     burst           = number
@@ -506,7 +506,7 @@ variable "route_throttles" {
 }
 
 variable "max_parallel_reads" {
-  description = "Number of functions that one large read or search may use at the same time. Without it, that is a tenth of the account's unreserved concurrency, from 4 to 250, or 4 with table_capacity. Above 250, a search can exceed the request rate of S3."
+  description = "Number of concurrent function invocations that one large read or search may use. The default is a tenth of the account's unreserved concurrency, limited to between 4 and 250, or 4 if table_capacity is set. Above 250, a search can exceed the request rate limit of S3."
   type        = number
   default     = null
 
@@ -517,7 +517,7 @@ variable "max_parallel_reads" {
 }
 
 variable "fetch_reserved_concurrency" {
-  description = "Maximum number of functions for all reads together, so that readers cannot take those of writers. -1 reserves no concurrency: new accounts cannot reserve any."
+  description = "Reserved concurrency for all reads combined, which prevents readers from using up the concurrency that writers need. -1 reserves none, because new accounts cannot reserve concurrency."
   type        = number
   default     = -1
   nullable    = false
@@ -534,7 +534,7 @@ variable "fetch_reserved_concurrency" {
 }
 
 variable "route_metrics" {
-  description = "Send API Gateway metrics for each route, which cost extra."
+  description = "Whether to enable detailed API Gateway metrics for each route, which cost extra."
   type        = bool
   default     = false
 }
@@ -542,7 +542,7 @@ variable "route_metrics" {
 # Server
 
 variable "server" {
-  description = "Runs servers for Kafka clients on Fargate, with TLS and logins. Without it there are none. [The server](../../../docs/servers-on-aws.md#settings-of-the-module) explains each field."
+  description = "Runs servers for Kafka clients on Fargate, with TLS and authentication. By default, there are no servers. [Servers on AWS](../../../docs/servers-on-aws.md#settings-of-the-module) explains each field."
   type = object({
     archive_file              = string
     vpc_id                    = string
@@ -665,7 +665,7 @@ variable "server" {
 }
 
 variable "server_images" {
-  description = "Container images of the server. java needs Java 25 or later, bash, sed, tar and gzip; aws_cli needs the AWS CLI, bash and sha256sum. They may be in private repositories of ECR."
+  description = "Container images for the servers. The java image needs Java 25 or later, bash, sed, tar and gzip. The aws_cli image needs the AWS CLI, bash and sha256sum. Both may be in private ECR repositories."
   type = object({
     java    = optional(string, "public.ecr.aws/docker/library/eclipse-temurin:25-jre")
     aws_cli = optional(string, "public.ecr.aws/aws-cli/aws-cli:latest")
@@ -681,7 +681,7 @@ variable "server_images" {
 # Maintenance
 
 variable "maintenance_schedule" {
-  description = "Schedule of maintenance, in the format of EventBridge Scheduler."
+  description = "Schedule for maintenance, as an EventBridge Scheduler expression."
   type        = string
   default     = "rate(1 minute)"
 
@@ -694,13 +694,13 @@ variable "maintenance_schedule" {
 }
 
 variable "maintenance_enabled" {
-  description = "Run maintenance on its schedule. Set this to false only during an upgrade or a restore."
+  description = "Whether maintenance runs on its schedule. Set this to false only during an upgrade or a restore."
   type        = bool
   default     = true
 }
 
 variable "maintenance_reserved_concurrency" {
-  description = "Maximum number of maintenance runs at the same time. -1 reserves no concurrency: new accounts cannot reserve any."
+  description = "Maximum number of concurrent maintenance runs. -1 reserves no concurrency, because new accounts cannot reserve any."
   type        = number
   default     = -1
 
@@ -711,7 +711,7 @@ variable "maintenance_reserved_concurrency" {
 }
 
 variable "maintenance_helpers" {
-  description = "Number of further functions that each maintenance run may start when many partitions are due."
+  description = "Number of additional function invocations that each maintenance run may start when many partitions are due for maintenance."
   type        = number
   default     = 0
   nullable    = false
@@ -733,7 +733,7 @@ variable "maintenance_helpers" {
 }
 
 variable "merge_max_age_minutes" {
-  description = "Minutes after which batches are merged into a segment, even if it is small."
+  description = "Age in minutes after which batches are merged into a segment, even if the segment would be small."
   type        = number
   default     = 1440
 
@@ -747,7 +747,7 @@ variable "merge_max_age_minutes" {
 }
 
 variable "sweep_grace_minutes" {
-  description = "Minutes for which an unused object is kept, so that a restored table can read it. The bucket keeps it for at least 24 hours."
+  description = "Minutes for which an unreferenced S3 object is kept, so that a restored DynamoDB table can still read it. The bucket always keeps it for at least 24 hours."
   type        = number
   default     = 60
 
@@ -763,13 +763,13 @@ variable "sweep_grace_minutes" {
 # Monitoring
 
 variable "dashboard" {
-  description = "Create a CloudWatch dashboard. It costs $3 a month."
+  description = "Whether to create a CloudWatch dashboard, which costs $3 per month."
   type        = bool
   default     = false
 }
 
 variable "alarm_topic_arns" {
-  description = "SNS topics that get a message when an alarm starts and when it ends. Without a topic there are no alarms."
+  description = "SNS topics to notify when an alarm fires and when it clears. If the list is empty, no alarms are created."
   type        = list(string)
   default     = []
 
@@ -792,7 +792,7 @@ variable "alarm_topic_arns" {
 }
 
 variable "queue_lag_alarms" {
-  description = "Alarms on queues, by a name of your choice. One fires if its queue has this lag in offsets for 15 minutes, or a record that is lag_seconds old. Each threshold costs about $0.40 a month, and each queue $0.07 for its calls with their logs and traces."
+  description = "Queue lag alarms, keyed by a name of your choice. An alarm fires if its queue lags by lag offsets for 15 minutes, or has a record that is lag_seconds old. Each threshold costs about $0.40 per month, and each queue costs $0.07 for the invocations that measure it, including their logs and traces."
   type        = map(object({ topic = string, group = string, lag = optional(number), lag_seconds = optional(number) }))
   default     = {}
 
@@ -811,7 +811,7 @@ variable "queue_lag_alarms" {
 }
 
 variable "alarm_thresholds" {
-  description = "Thresholds of the alarms: 99th percentile of the duration in ms, API errors in five minutes, minutes without maintenance, and minutes that a subscription is behind."
+  description = "Alarm thresholds: the p99 durations in ms, the number of API server errors in five minutes, the minutes without a maintenance run, and a subscription's lag in minutes."
   type = object({
     produce_p99_ms              = optional(number, 3000)
     lookup_p99_ms               = optional(number, 3000)
@@ -860,7 +860,7 @@ variable "alarm_thresholds" {
 # Tables
 
 variable "tables" {
-  description = "Creates the function that copies topics into Iceberg tables, and their Glue database. The object in S3 is the function's package, lake/target/function.zip. The database is named like the deployment by default."
+  description = "Creates the function that copies topics into Iceberg tables, and the Glue database for those tables. The S3 object is that function's deployment package, lake/target/function.zip. By default, the database is named after the deployment."
   type = object({
     s3_bucket         = string
     s3_key            = string
