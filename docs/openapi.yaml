@@ -8,37 +8,41 @@ info:
     `data`, and errors have `error_code` and `message`. The first three digits of an error code are the HTTP status.
     Some operations are not part of v3: lookup by time, fetch, DeleteRecords and transactions.
 
-    **Differences from v3.** Links are paths without the server. This API has no brokers, replicas or reassignments:
-    the links that v3 requires for them, including a group's `coordinator`, lead to status 404. Only a server with logins
-    has ACLs. The `timestamp` of a
-    stored record is a number. A consumer's `assignments` is a list and not a link. The fields about a consumer are null
-    if no member reads the partition. A key or value needs a `type` unless it names a subject or a schema, and has no
-    `subject_name_strategy`.
+    **Differences from v3.** Links are paths without a host. This API has no brokers, replicas or reassignments, so the
+    links that v3 requires for them, including a group's `coordinator`, return status 404. ACLs exist only on a server
+    with authentication. The `timestamp` of a stored record is a number. A consumer's `assignments` is a list instead of
+    a link. The fields that describe a consumer are null if no member is reading the partition. A key or value needs a
+    `type` unless it specifies a subject or a schema, and it has no `subject_name_strategy`.
 
-    **Numbers** are 64-bit: offsets, and timestamps in epoch milliseconds. Use a JSON library that keeps them exact.
+    **Numbers.** Offsets and timestamps are 64-bit integers, and timestamps are in epoch milliseconds. Use a JSON
+    library that preserves their precision.
 
-    **Sizes.** The body of a request has at most 6,000,000 bytes of text, or 4,500,000 bytes of binary data. A larger
-    one returns status 413. On AWS, a quote, a backslash or a line break in text counts as two bytes, so compress text
-    near the limit: with `Content-Encoding: gzip`, the limits hold for the text itself. Answers have the same limits. A fetch returns as many records or batches as fit, and
-    `next_offset` says where the next fetch continues.
+    **Size limits.** A request body can have at most 6,000,000 bytes of text, or 4,500,000 bytes of binary data. A
+    larger body gets status 413. On AWS, each quote, backslash and line break in a text body counts as two bytes.
+    Compress text that is close to the limit, because with `Content-Encoding: gzip` the limits apply to the text itself.
+    Responses have the same limits. A fetch returns as many records or batches as fit, and `next_offset` is the offset
+    for the next fetch.
 
-    **Strictness.** Unknown query parameters, unknown JSON fields and repeated JSON fields are errors. An invalid
-    request stores nothing. In query strings, `+` is a plus sign, unless a parameter says otherwise. Fixed words, such as `read_committed`,
-    may be in any letter case. A JSON body may begin with a byte order mark, and may have the type `application/x-ndjson`.
+    **Validation.** Unknown query parameters, unknown JSON fields and duplicate JSON fields are errors. An invalid
+    request stores nothing. In query strings, `+` is a plus sign unless the parameter's description says otherwise. Enum
+    values, such as `read_committed`, are case-insensitive. A JSON body may begin with a byte order mark, and may have
+    the content type `application/x-ndjson`.
 
-    **Errors.** For errors that Kafka also has, `kafka_error` and `kafka_error_code` contain Kafka's name and number.
-    Status 503 with `Retry-After` means that a retry may succeed. A 503 or 504 without `error_code` comes from a gateway,
-    and the request may have taken effect.
+    **Errors.** For errors that also exist in Kafka, `kafka_error` and `kafka_error_code` contain Kafka's error name and
+    code. Status 503 with `Retry-After` means that a retry may succeed. A 503 or 504 without an `error_code` comes from
+    a gateway, and in that case the request may have taken effect.
 
-    **Logins.** A server with `--tls-cert` needs a user's password or a token for everything but `/healthz`. Each operation
-    needs the ACLs that Kafka asks for the same work; `docs/reference/permissions.md` lists them. Lists leave out what the user may not see.
-    Answers name the user in the header `Tidemark-User`, percent-encoded. An API Gateway uses IAM or its own tokens instead.
-    Status 429 means that a password was not checked, or with `error_code` 42901 that the user has exceeded a quota. Send the
-    request again after `Retry-After`.
+    **Authentication.** A server started with `--tls-cert` requires a user's password or a token for every route except
+    `/healthz`. Each operation requires the same ACLs as the equivalent operation in Kafka;
+    `docs/reference/permissions.md` lists them. Lists omit the resources that the user is not allowed to see. The
+    `Tidemark-User` response header contains the percent-encoded user name. API Gateway uses IAM or its own tokens
+    instead. Status 429 means that the server did not check the password, for example after too many wrong ones, or,
+    with `error_code` 42901, that the user has exceeded a quota. Retry the request after `Retry-After`.
 
-    **CORS.** Web pages of other sites can call the server if it was started with `--allow-origin URL` for their origin.
-    It then answers their `OPTIONS` preflight requests with status 204, and adds `Access-Control-Allow-Origin` to its
-    answers. The pages can read `Retry-After` and the `Tidemark-` headers of a fetch. By default, no origin is allowed.
+    **CORS.** Web pages from other origins can call the server if it was started with `--allow-origin URL` for their
+    origin. The server then responds to their `OPTIONS` preflight requests with status 204, and adds
+    `Access-Control-Allow-Origin` to its responses. Those pages can read `Retry-After` and the `Tidemark-` headers of a
+    fetch. By default, no origin is allowed.
 servers:
   - url: http://127.0.0.1:8080
     description: the local server
@@ -54,30 +58,32 @@ tags:
   - name: transactions
   - name: schemas
     description: |
-      The schema registry, with Confluent's API; see `docs/schemas.md`. These routes ignore unknown parameters, unknown fields
-      and nulls. A body may have any content type, such as `application/vnd.schemaregistry.v1+json`. A JSON
-      answer has that type if the header `Accept` prefers it.
+      The Confluent-compatible schema registry; see `docs/schemas.md`. These routes ignore unknown parameters, unknown
+      fields and nulls. A request body may have any content type, such as `application/vnd.schemaregistry.v1+json`. A
+      JSON response has that content type if the `Accept` header prefers it.
   - name: queues
-    description: the workers of a queue; see `docs/queues.md`
+    description: Operations for queue workers; see `docs/queues.md`.
   - name: server
-    description: only on a server such as `./tidemark local`, not on AWS Lambda
+    description: Available only on a server, such as `./tidemark local`, and not on AWS Lambda.
   - name: Iceberg catalog
-    description: the read-only part of Iceberg's REST catalog, only on the server; see `docs/tables.md`. HEAD tells whether a namespace or table exists.
+    description: |
+      The read-only part of the Iceberg REST catalog API, available only on a server; see `docs/tables.md`. A HEAD
+      request checks whether a namespace or table exists.
   - name: consumer groups
-    description: only on the server, not on AWS Lambda
+    description: Available only on a server, and not on AWS Lambda.
   - name: users and ACLs
-    description: only on a server with `--tls-cert`
+    description: Available only on a server started with `--tls-cert`.
 paths:
   /healthz:
     get:
       operationId: getHealth
       security: []
       tags: [server]
-      summary: Tell whether the server is ready
-      description: The status is 503 while the server's certificate has expired.
+      summary: Check whether the server is ready
+      description: Returns status 503 if the server's TLS certificate has expired.
       responses:
         "200":
-          description: the server is ready. It opens this port only when all routes and the Kafka port serve.
+          description: The server is ready. It opens this port only after all routes and the Kafka API are available.
           content:
             application/json:
               schema:
@@ -90,10 +96,10 @@ paths:
     get:
       operationId: getMetrics
       tags: [server]
-      summary: Get the server's metrics for Prometheus
+      summary: Get the server's metrics in Prometheus format
       responses:
         "200":
-          description: requests by operation and status, and the memory of the process
+          description: request metrics by operation and status, and the memory usage of the process
           content:
             text/plain:
               schema: {type: string}
@@ -106,7 +112,7 @@ paths:
       summary: List clusters
       responses:
         "200":
-          description: a list with the only cluster
+          description: a list that contains the single cluster
           content:
             application/json:
               schema:
@@ -139,12 +145,13 @@ paths:
       operationId: listTopics
       tags: [admin]
       summary: List topics
-      description: Topics are almost sorted by name. If the list is long, `metadata.next` is the URL of the next page.
+      description: |
+        Topics are sorted approximately by name. If there are more results, `metadata.next` is the URL of the next page.
       parameters:
         - $ref: "#/components/parameters/include_authorized_operations"
         - name: page_token
           in: query
-          description: token of the next page, from `metadata.next`
+          description: the token for the next page, from `metadata.next`
           schema: {type: string}
       responses:
         "200":
@@ -162,8 +169,8 @@ paths:
       tags: [admin]
       summary: Create a topic
       description: |
-        Without a `retention.ms`, the topic keeps its records for ever, unless the server has `--default-retention`.
-        With `validate_only`, the request is only checked, and the answer has status 200.
+        If the request sets no `retention.ms`, the topic has unlimited retention, unless the server was started with
+        `--default-retention`. With `validate_only`, the request is only validated, and the response has status 200.
       requestBody:
         required: true
         content:
@@ -217,9 +224,9 @@ paths:
       tags: [admin]
       summary: Add partitions to a topic
       description: |
-        The new partitions are empty. Records with keys can go to other partitions than before, because the partition of
-        a key depends on the number of partitions. A subscription or a reader that is behind can then get the newer
-        records of a key before its older ones.
+        The new partitions are empty. The partition for a key depends on the number of partitions, so a key's new
+        records can go to a different partition than before. A subscription or a reader that lags behind can then
+        receive a key's newer records before its older ones.
       requestBody:
         required: true
         content:
@@ -245,12 +252,12 @@ paths:
       tags: [admin]
       summary: Delete a topic with all its records
       description: |
-        After the answer, the topic cannot be read or written any more, and its name can be used again. A topic with
-        `tidemark.delete.protection=true` stays, and the status is 400.
+        Once the response is sent, the topic can no longer be read or written, and its name can be reused. A topic with
+        `tidemark.delete.protection=true` is not deleted, and the request gets status 400.
       parameters:
         - name: topic_id
           in: query
-          description: refuses a topic that was deleted and created again
+          description: The expected topic ID. The request is rejected if the topic has since been deleted and recreated.
           schema: {type: string, format: uuid}
       responses:
         "204":
@@ -287,7 +294,7 @@ paths:
     post:
       operationId: alterTopicConfigs
       tags: [admin]
-      summary: Change several configs together, or none of them
+      summary: Change several topic configs atomically
       requestBody:
         required: true
         content:
@@ -369,7 +376,8 @@ paths:
       operationId: listGroupConfigs
       tags: [admin]
       summary: List all configs of a group
-      description: Every id has configs, also before its group exists. See `docs/reference/configs.md#group-configs`.
+      description: |
+        Every group ID has configs, even before the group exists. See `docs/reference/configs.md#group-configs`.
       responses:
         "200":
           description: the configs
@@ -389,7 +397,7 @@ paths:
     post:
       operationId: alterGroupConfigs
       tags: [admin]
-      summary: Change several configs of a group together, or none of them
+      summary: Change several group configs atomically
       description: Other processes see the change within 30 seconds.
       requestBody:
         required: true
@@ -457,33 +465,35 @@ paths:
       tags: [produce]
       summary: Append records
       description: |
-        **A program that sends several records should use `records:batch`.** Here, the answer is JSON lines: one report
-        for each record, in the order of the request. Only for a single record is that one JSON document, which a
-        generated client can read. With more, such a client fails after the records are stored.
+        **A program that sends several records should use `records:batch` instead.** This operation responds with JSON
+        lines: one delivery report per record, in request order. The response is a single JSON document, which a
+        generated client can parse, only if the request has a single record. With several records, such a client fails
+        after the records have been stored.
 
-        The body is one record, or up to 5,000 records as JSON objects that follow one another, or as an array.
-        **Status 200 means that every record is stored.** This differs from Confluent's REST Proxy, which responds with
-        200 even if records have failed.
+        The body is one record, or up to 5,000 records as concatenated JSON objects or as an array. **Status 200 means
+        that every record was stored.** This differs from Confluent's REST Proxy, which responds with 200 even if some
+        records failed.
 
-        One invalid record refuses the whole request, with the status of its error. Nothing is stored, and the other
-        records get OPERATION_NOT_ATTEMPTED. Correct the record or leave it out, and send the request again, also with
-        the same idempotency key. A record is invalid if the topic's rules refuse it, if its partition does not exist,
+        If one record is invalid, the whole request is rejected with the status of that record's error. Nothing is
+        stored, and the other records get OPERATION_NOT_ATTEMPTED. Fix or remove the record and retry; you can reuse the
+        idempotency key. A record is invalid if the topic's validation rules reject it, if its partition does not exist,
         or if it exceeds the topic's `max.message.bytes` (1 MiB by default) or 4,400,000 bytes.
 
-        The records for one partition become one batch, in their order. If they exceed `max.message.bytes` together,
-        they become several batches. A request with an idempotency key or a producer id is not split: its records get
-        MESSAGE_TOO_LARGE, and the message says how many fit.
+        The records for one partition are stored as one batch, in order. If their total size exceeds
+        `max.message.bytes`, they are split into several batches. A request with an idempotency key or a producer ID is
+        never split. Its records get MESSAGE_TOO_LARGE instead, and the error message says how many would fit.
 
-        After a temporary failure, status 503 with `Retry-After` means that this request stored nothing: send it again.
-        Status 504 means that some records are or may be stored, and has the reports. With an idempotency key or a
-        producer id, send the same request again. Otherwise send only the records whose `error_code` is neither 200
-        (stored) nor 50400 (unknown). After a batch has failed, the later records of its partition get
-        OPERATION_NOT_ATTEMPTED.
+        After a temporary failure, status 503 with `Retry-After` means that the request stored nothing, so you can retry
+        it. Status 504 means that some records were or may have been stored, and the response contains the delivery
+        reports. If the request has an idempotency key or a producer ID, retry it unchanged. Otherwise, resend only the
+        records whose `error_code` is neither 200 (stored) nor 50400 (outcome unknown). After a batch fails, the later
+        records for its partition get OPERATION_NOT_ATTEMPTED.
 
-        If an idempotency key is reused with other content, the status is 422, and each record that differs gets 42200.
-        Each partition remembers its own keys, so such a request still stores its records for other partitions.
+        If an idempotency key is reused with different content, the status is 422, and each record that differs gets
+        42200. Each partition tracks idempotency keys separately, so such a request still stores its records for other
+        partitions.
 
-        The fields of the producer (`producer_id` and so on) are in the first object or in headers.
+        The producer fields (`producer_id` and so on) go in the first object or in request headers.
       parameters:
         - $ref: "#/components/parameters/idempotency_key"
         - $ref: "#/components/parameters/producer_id"
@@ -498,7 +508,7 @@ paths:
               $ref: "#/components/schemas/ProduceRecord"
       responses:
         "200":
-          description: JSON lines, with one report for each record. The schema is that of one line.
+          description: JSON lines, with one delivery report per record. The schema describes a single line.
           content:
             application/json:
               schema:
@@ -514,17 +524,18 @@ paths:
     get:
       operationId: listRecords
       tags: [fetch]
-      summary: Read the records between two times, from all partitions
+      summary: Read the records in a time range from all partitions
       description: |
-        Returns each record with `from <= timestamp < to` exactly once, whatever the order of the timestamps. Repeat
-        the request with `page_token` until an answer has no `next_page_token`. A page can be empty before the end. A
-        parameter with an empty value counts as absent, except `key`. Without a token, an empty `search`, `regex`, `exclude`, `contains`,
-        `where` or `filters` is refused. With more than about 200 partitions, the token is too long for a URL: use `records:read`.
+        Returns each record with `from <= timestamp < to` exactly once, even if timestamps are out of order. Repeat the
+        request with `page_token` until a response has no `next_page_token`. A page can be empty even though more pages
+        follow. A parameter with an empty value is treated as absent, except for `key`. However, a request without a
+        page token is rejected if `search`, `regex`, `exclude`, `contains`, `where` or `filters` is empty. With more
+        than about 200 partitions, the page token is too long for a URL, so use `records:read` instead.
 
-        With `Accept: text/event-stream`, a server (but not AWS Lambda) sends all pages in one answer. Each record is
-        an event without a type. After each page comes an event of the type `checkpoint`, and after the last page one
-        of the type `end`. Their data has the fields `next_page_token`, `caught_up`, `lost` and `uncompared` of the page. A client
-        that connects again with `Last-Event-ID` gets the records after its last checkpoint, so some can come twice.
+        With `Accept: text/event-stream`, a server (but not AWS Lambda) streams all pages in one response. Each record
+        is an event without a type. Each page is followed by a `checkpoint` event, and the last page by an `end` event.
+        The data of these events has the page's `next_page_token`, `caught_up`, `lost` and `uncompared` fields. A client
+        that reconnects with `Last-Event-ID` resumes after its last checkpoint, so it can receive some records twice.
       parameters:
         - $ref: "#/components/parameters/range_from"
         - $ref: "#/components/parameters/range_to"
@@ -539,25 +550,27 @@ paths:
         - name: follow
           in: query
           description: |
-            With `true`, the read goes on with new records, and every page has a token. The default is `false`, except
-            for an event stream without `to`. A read with `order=newest` cannot follow.
+            If `true`, the read continues with newly appended records, and every page has a token. The default is
+            `false`, except for an event stream without `to`. It cannot be combined with `order=newest`.
           schema: {type: boolean}
         - name: limit
           in: query
-          description: maximum number of records in one page; by default, as many as fit into an answer
+          description: |
+            The maximum number of records per page. By default, a page has as many records as fit into the response.
           schema: {type: integer, format: int32, minimum: 1}
         - name: max_bytes
           in: query
           description: |
-            Ends the page when its records need about this many bytes, but not before its first record. It makes no record
-            `too_large`.
+            Ends the page once its records reach about this many bytes, but never before the first record. This limit
+            never causes a record to be marked `too_large`.
           schema: {type: integer, format: int32, minimum: 1}
         - $ref: "#/components/parameters/split_bytes"
         - name: page_token
           in: query
           description: |
-            From the page before; only `limit`, `max_bytes`, `split_bytes`, `max_wait_ms` and the formats may differ from the first request. A read
-            that follows can begin with `latest`, to get only the records that are appended from now on.
+            The token from the previous page. Only `limit`, `max_bytes`, `split_bytes`, `max_wait_ms` and the formats
+            may differ from the first request. A read with `follow` can start with the token `latest`, to get only the
+            records that are appended from now on.
           schema: {type: string}
         - name: key_format
           in: query
@@ -581,14 +594,14 @@ paths:
         - $ref: "#/components/parameters/parse"
         - name: stats
           in: query
-          description: The JSON of a `StatsQuery`. The page then has `rows` in place of records.
+          description: A `StatsQuery` as JSON. The page then contains `rows` instead of records.
           schema: {type: string}
           example: '{"by":"hour","group_by":["device"],"results":[{"max":"temp"}]}'
         - name: max_wait_ms
           in: query
           description: |
-            How long a read with `follow` waits for a matching record when it has caught up. On AWS Lambda you pay for
-            the wait, so sleep for `retry_after_ms` instead.
+            How long a read with `follow` waits for a matching record after it has caught up. AWS Lambda bills the
+            waiting time, so on Lambda, sleep for `retry_after_ms` between requests instead.
           schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
       responses:
         "200":
@@ -600,7 +613,7 @@ paths:
             text/event-stream:
               schema: {type: string}
         "204":
-          description: "`Last-Event-ID` is the id of the event `end`, so nothing is left"
+          description: "`Last-Event-ID` is the ID of the `end` event, so there is nothing left to read"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -613,17 +626,18 @@ paths:
     post:
       operationId: readRecords
       tags: [fetch]
-      summary: Read the records between two times, with the parameters in the body
+      summary: Read the records in a time range, with the parameters in the body
       description: |
-        Works like `GET …/records`, for any number of partitions. It changes nothing.
+        Works like `GET …/records`, but supports any number of partitions. The operation is read-only.
 
-        With `Accept: application/octet-stream`, keys and values come as they are stored, which is faster. Numbers are
-        big-endian. A *field* is a length of 4 bytes, which is -1 for null, and so many bytes. The answer begins with a
-        field that has a JSON object with the fields of a page other than `kind` and `data`. Each record follows with its
-        partition (4 bytes), offset (8), timestamp (8), flags (1), key and value (a field each), number of headers (4),
-        and two fields for each header. The flags are 1 for LogAppendTime, 2 for `aborted`, and 4 for `too_large`.
-        With the flag 8, one more field follows, with the JSON of `fields`.
-        A text above 4.3 MB may be too large only in this form. A token works in both forms.
+        With `Accept: application/octet-stream`, keys and values are returned exactly as stored, which is faster. In
+        this binary format, numbers are big-endian. A *field* is a 4-byte length, which is -1 for null, followed by that
+        many bytes. The response begins with one field that contains the page as a JSON object, without `kind` and
+        `data`. The records follow. Each has its partition (4 bytes), offset (8), timestamp (8), flags (1), key and
+        value (one field each), number of headers (4), and two fields per header. The flags are 1 for LogAppendTime, 2
+        for `aborted`, and 4 for `too_large`. If flag 8 is set, one more field follows, which contains `fields` as JSON.
+        A text value above 4.3 MB can be too large for this format even though it fits in JSON. A page token works with
+        both formats.
       requestBody:
         required: true
         content:
@@ -653,10 +667,11 @@ paths:
     get:
       operationId: getHistogram
       tags: [fetch]
-      summary: Count the records between two times in buckets
+      summary: Count the records in a time range, in time buckets
       description: |
-        Without `from`, the buckets begin with the oldest record. Without `to`, they end after the newest, whether these
-        match or not. If an answer has `next_page_token`, repeat the request with it. Each answer replaces the one before.
+        Without `from`, the buckets begin at the oldest record, and without `to`, they end after the newest record,
+        whether or not those records match. If a response has a `next_page_token`, repeat the request with it. Each
+        response replaces the previous one.
       parameters:
         - $ref: "#/components/parameters/range_from"
         - $ref: "#/components/parameters/range_to"
@@ -668,13 +683,15 @@ paths:
         - name: by
           in: query
           description: |
-            In place of `buckets`: one bucket for each such unit or duration, at most 1,000. A week begins on Monday.
-            `from` and `to` can cut the first and the last bucket.
+            An alternative to `buckets` that makes one bucket per given unit or duration, up to 1,000 buckets. Weeks
+            begin on Monday. `from` and `to` can truncate the first and the last bucket.
           schema:
             $ref: "#/components/schemas/BucketWidth"
         - name: zone
           in: query
-          description: the time zone of `by`, and of a `from` or `to` without an offset, such as `Europe/Berlin` or `-05:00`; UTC by default
+          description: |
+            The time zone for `by`, and for a `from` or `to` without a UTC offset, such as `Europe/Berlin` or `-05:00`.
+            The default is UTC.
           schema: {type: string}
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/regex"
@@ -691,16 +708,18 @@ paths:
         - $ref: "#/components/parameters/parse"
         - name: page_token
           in: query
-          description: from the answer before; only `split_bytes` and `limit` may differ from the first request
+          description: |
+            The token from the previous response. Only `split_bytes` and `limit` may differ from the first request.
           schema: {type: string}
         - $ref: "#/components/parameters/split_bytes"
         - name: limit
           in: query
-          description: only with `split_bytes`; the most splits in the plan, which never has more than 1,000
+          description: |
+            The maximum number of splits in the plan, which never has more than 1,000. Requires `split_bytes`.
           schema: {type: integer, format: int32, minimum: 1}
       responses:
         "200":
-          description: the buckets, from old to new, with the empty ones
+          description: the buckets from oldest to newest, including empty ones
           content:
             application/json:
               schema:
@@ -717,30 +736,33 @@ paths:
     post:
       operationId: produceRecordsBatch
       tags: [produce]
-      summary: Append records with ids
+      summary: Append a list of records with IDs
       description: |
-        The route for programs: body and answer are one JSON document each. A record is stored only if its id is among
-        the `successes`. **Status 207 means that at least one record is stored,** as in Confluent's REST Proxy. An invalid
-        record does not affect the others, unless the request has an idempotency key or a producer id and the record's
-        partition exists. If such a request is stored only in part because of a temporary failure, it gets status 504:
-        send the same request again. Batches and errors are otherwise as for `POST …/records`.
+        This is the recommended route for programs, because the request and the response are each one JSON document. A
+        record was stored only if its ID is listed in `successes`. **Status 207 means that at least one record was
+        stored,** as in Confluent's REST Proxy. An invalid record does not affect the others, unless the request has an
+        idempotency key or a producer ID and the record's partition exists. If a temporary failure causes such a request
+        to be stored only partially, it gets status 504, and you should retry it unchanged. In all other respects,
+        batching and errors work as in `POST …/records`.
 
-        With a `condition`, the entries are one batch for one partition: all are among the `successes`, or all among the
-        `failures`. On a server, the caller also needs the right to read the topic. These answers are for the whole
-        request. Only after 50303 can its records be stored:
+        With a `condition`, the entries form one batch for one partition, so either all are in `successes` or all are in
+        `failures`. On a server, the caller also needs permission to read the topic. A record *conflicts* if it violates
+        the condition. The following errors apply to the whole request. Only after 50303 may its records have been
+        stored:
 
         | code | meaning | what to do |
         |---|---|---|
-        | 41200 | the record at `offset` counts | read again, and decide again |
-        | 40901 | the check has read as much as one page of a search; no record below `offset` counts | send the same entries with that offset, which is always higher |
-        | 40902 | the topic has another id | read again |
-        | 41601 | the partition ends at `offset`, below that of the condition, or a restore has dropped records below that of the condition | read again |
-        | 41602 | the partition begins at `offset`, above that of the condition | read again, or give that offset if the deleted records do not count |
-        | 50301 | the record at `offset` may count, but a transaction at or before it is open | send the same request |
-        | 50302 | other writes came first 20 times, or the time ran out | send the same request |
-        | 50303 | the outcome is unknown; `kafka_error` is REQUEST_TIMED_OUT | send the same request with the same idempotency key |
+        | 41200 | The record at `offset` conflicts. | Read again, and decide again. |
+        | 40901 | The check reached the read limit of one search page. No record below `offset` conflicts. | Send the same entries with that offset, which is always higher. |
+        | 40902 | The topic has a different ID. | Read again. |
+        | 41601 | The partition ends at `offset`, which is below the condition's offset, or a restore dropped records below the condition's offset. | Read again. |
+        | 41602 | The partition begins at `offset`, which is above the condition's offset. | Read again, or use that offset if the deleted records do not matter. |
+        | 50301 | The record at `offset` may conflict, but a transaction at or before it is still open. | Retry the request. |
+        | 50302 | Concurrent writes came first 20 times, or the request ran out of time. | Retry the request. |
+        | 50303 | The outcome is unknown, and `kafka_error` is REQUEST_TIMED_OUT. | Retry the request with the same idempotency key. |
 
-        A repeated request gets its first offsets, whatever its condition. A refused one does not use up its idempotency key.
+        A retry of a stored request returns the original offsets, regardless of its condition. A rejected request does
+        not consume its idempotency key.
       parameters:
         - $ref: "#/components/parameters/idempotency_key"
         - $ref: "#/components/parameters/producer_id"
@@ -755,7 +777,7 @@ paths:
               $ref: "#/components/schemas/ProduceEntries"
       responses:
         "207":
-          description: lists of the stored records and of the failed ones
+          description: the lists of stored records and failed records
           content:
             application/json:
               schema:
@@ -778,25 +800,30 @@ paths:
     post:
       operationId: produceValue
       tags: [produce]
-      summary: Append the body as the value of one record, or each of its JSON lines
+      summary: Append the body as one record value, or as one record per JSON line
       description: |
-        The route for senders that have their own format and look only at the status; see `docs/sources.md`. **Status 200
-        means that the record is stored.** The body is stored byte for byte, after `Content-Encoding: gzip` is undone.
-        `Accept` is ignored. An empty body is an empty value, and no tombstone.
+        This route is for senders that have their own payload format and check only the status code; see
+        `docs/sources.md`. **Status 200 means that the record was stored.** The body is stored byte for byte, after
+        decompression if it has `Content-Encoding: gzip`. `Accept` is ignored. An empty body is stored as an empty
+        value, not as a tombstone.
 
-        With `Content-Type: application/x-ndjson`, each line that is not blank becomes one record, without its line
-        ending; see `docs/logs.md`. Any other type is ignored, so a JSON array is one value. A request can have 100,000
-        lines, and 4,500,000 bytes after decompression. They go to one partition, in their order. One invalid line
-        refuses the whole request. Lines that exceed `max.message.bytes` together become several batches, unless the
-        request has an idempotency key or a producer id: then it gets status 413.
+        With `Content-Type: application/x-ndjson`, each non-blank line becomes one record, without its line ending; see
+        `docs/logs.md`. Any other content type is ignored, so a JSON array is stored as one value. A request can have up
+        to 100,000 lines, and up to 4,500,000 bytes after decompression. All lines go to one partition, in order. If one
+        line is invalid, the whole request is rejected. If the total size of the lines exceeds `max.message.bytes`, they
+        are split into several batches, except that a request with an idempotency key or a producer ID gets status 413
+        instead.
 
-        Status 413: the record exceeds the topic's `max.message.bytes`, or 4,400,000 bytes. 422: the topic's rules refuse
-        it, or its idempotency key belongs to a record with other content. 429 and 503: send it again. 504: records are
-        or may be stored, and a retry without an idempotency key can store them twice.
+        Status 413 means that the record exceeds the topic's `max.message.bytes`, or 4,400,000 bytes. Status 422 means
+        that the topic's validation rules reject it, or that its idempotency key was already used for a record with
+        different content. After status 429 or 503, retry the request. Status 504 means that records were or may have
+        been stored, so a retry without an idempotency key can store them twice.
       parameters:
         - name: key
           in: query
-          description: The key of each record, as text. It chooses the partition. An empty value means the empty key. A bare `+` is a space.
+          description: |
+            The key for each record, as a string. It determines the partition. An empty value means the empty key. An
+            unencoded `+` is a space.
           schema: {type: string}
         - name: timestamp
           in: query
@@ -805,10 +832,11 @@ paths:
         - name: time_field
           in: query
           description: |
-            The field of each JSON value that has the record's time, such as `date` or `log.time`. It can be an RFC 3339
-            time with a UTC offset, or epoch seconds, milliseconds, microseconds or nanoseconds, also with a fraction or
-            in a string. If the time is missing, unreadable, more than a day ahead or refused by the topic, the record
-            gets `timestamp`, and the response has a `warning`.
+            The field in each JSON value that contains the record's timestamp, such as `date` or `log.time`. The field
+            can be an RFC 3339 time with a UTC offset, or epoch seconds, milliseconds, microseconds or nanoseconds,
+            optionally with a fraction or as a string. If the time is missing, cannot be parsed, is more than a day in
+            the future or is rejected by the topic, the record gets `timestamp` instead, and the response has a
+            `warning`.
           schema: {type: string}
         - $ref: "#/components/parameters/idempotency_key"
         - $ref: "#/components/parameters/producer_id"
@@ -844,17 +872,18 @@ paths:
       tags: [produce]
       summary: Append the log records of an OpenTelemetry exporter
       description: |
-        Takes OTLP over HTTP, optionally with `Content-Encoding: gzip`. Each log record becomes one JSON record, whose
-        fields `docs/logs.md` lists. The records of a request go to one partition, in their order. The response has the
-        media type of the request.
+        Accepts OTLP over HTTP, optionally with `Content-Encoding: gzip`. Each log record becomes one JSON record, whose
+        fields are listed in `docs/logs.md`. All records of a request go to one partition, in order. The response has
+        the same media type as the request.
 
-        A log record that is too large for the topic is left out, and counted in `partialSuccess`. So is one with more
-        than 200,000 keys and values, or with more than 50 levels of them. A request gets status 413 above 100,000 log
-        records, above 4,500,000 bytes of protobuf or 6,000,000 bytes of JSON after decompression, or if its records
-        have more than 64 MiB. With an idempotency key or a producer id, the records must fit into one batch and 4 MiB.
+        A log record is skipped, and counted in `partialSuccess`, if it is too large for the topic, has more than
+        200,000 keys and values, or nests them more than 50 levels deep. A request gets status 413 if it has more than
+        100,000 log records, more than 4,500,000 bytes of protobuf or 6,000,000 bytes of JSON after decompression, or if
+        the resulting records exceed 64 MiB. With an idempotency key or a producer ID, the records must fit into one
+        batch and into 4 MiB.
 
-        After a temporary failure, status 503 means that nothing was stored. Status 504 means that some records are or
-        may be stored.
+        After a temporary failure, status 503 means that nothing was stored. Status 504 means that some records were or
+        may have been stored.
       parameters:
         - $ref: "#/components/parameters/idempotency_key"
         - $ref: "#/components/parameters/producer_id"
@@ -920,22 +949,24 @@ paths:
     get:
       operationId: listCopies
       tags: [admin]
-      summary: List where Tidemark can have copies of a topic's records
+      summary: List the places where Tidemark may hold copies of a topic's records
       responses:
         "200":
-          description: the places
+          description: the places that may hold copies
           content:
             application/json:
               schema:
                 type: object
                 required: [topics_with_table, dead_letter_topics, hidden_dead_letter_topics]
                 properties:
-                  topics_with_table: {type: array, items: {type: string}, description: "which of this topic and those named like the following ones have a table. They can be deleted, and the table can be damaged."}
+                  topics_with_table: {type: array, items: {type: string}, description: "The topics that have an Iceberg table, among this topic and the topics named like those in `dead_letter_topics`. The list can include deleted topics and damaged tables."}
                   dead_letter_topics:
-                    description: All topics named `dlq.*` or `TOPIC.SUBSCRIPTION.dead`, and the dead-letter topics of the latter. A dead letter's headers name its source topic.
+                    description: |
+                      All topics named `dlq.*` or `TOPIC.SUBSCRIPTION.dead`, and the dead-letter topics of the latter. A
+                      dead letter's headers identify its source topic.
                     type: array
                     items: {type: string}
-                  hidden_dead_letter_topics: {type: integer, minimum: 0, description: "how many more the caller may not see"}
+                  hidden_dead_letter_topics: {type: integer, minimum: 0, description: "the number of additional dead-letter topics that the caller is not allowed to see"}
                 additionalProperties: false
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -949,14 +980,17 @@ paths:
     post:
       operationId: eraseKey
       tags: [admin]
-      summary: Erase the history of one key in one partition, or in the table
+      summary: Erase the history of one key from one partition, or from the Iceberg table
       description: |
-        Appends a tombstone, and stores an order for it. Maintenance then removes each earlier record of this partition
-        that has exactly this key, and `delete.retention.ms` later the tombstone. All other records stay. This cannot be undone.
-        After a failure, send the request again. A partition can have 2,000 unfinished erasures.
+        Appends a tombstone and stores an erasure request for it. Maintenance then removes every earlier record in this
+        partition that has exactly this key, and removes the tombstone `delete.retention.ms` later. All other records
+        are kept. This cannot be undone. If the request fails, retry it. A partition can have up to 2,000 unfinished
+        erasures.
 
-        With `table`, the next runs remove the key's rows up to the present end of each partition. So send that request last.
-        If the table's last run has failed, was of an earlier release, or has found something that keeps rows, the request is stored and the answer is POLICY_VIOLATION.
+        With `table`, the next runs that update the Iceberg table remove the key's rows up to the current end of each
+        partition, so send that request last. If the table's last run failed, was made by an earlier release, or found
+        something that prevents rows from being removed, the erasure request is stored but the response is
+        POLICY_VIOLATION.
       requestBody:
         required: true
         content:
@@ -965,7 +999,7 @@ paths:
               $ref: "#/components/schemas/Erasure"
       responses:
         "200":
-          description: the order is stored
+          description: the erasure request was stored
           content:
             application/json:
               schema:
@@ -987,14 +1021,15 @@ paths:
       tags: [produce]
       summary: Append one Kafka record batch
       description: |
-        The body is one record batch (version 2), as a Kafka producer creates it: base offset 0, any codec. The batch is
-        stored unchanged. An idempotent batch contains its producer id, epoch and base sequence.
+        The body is one record batch (format version 2) as a Kafka producer creates it, with base offset 0 and any
+        compression codec. The batch is stored unchanged. An idempotent batch contains its own producer ID, epoch and
+        base sequence.
       parameters:
         - $ref: "#/components/parameters/transactional_id"
         - name: transactional_id
           in: query
           description: |
-            can replace the header; needed for ids with other characters than ASCII, which a header cannot contain
+            An alternative to the header. Required for IDs with non-ASCII characters, which a header cannot contain.
           schema: {type: string, minLength: 1, maxLength: 512}
       requestBody:
         required: true
@@ -1022,28 +1057,29 @@ paths:
       tags: [fetch]
       summary: Read records or batches, starting at an offset
       description: |
-        At the end of the log, the answer is empty and has status 200. `search` is only for JSON answers. With it, an
-        answer can be empty before the end: go on at `next_offset`.
+        At the end of the log, the response is empty and has status 200. `search` applies only to JSON responses. With
+        `search`, a response can be empty before the end of the log, so continue at `next_offset`.
 
-        JSON answers have no transaction markers. With `read_committed`, they also have no records of aborted
+        JSON responses contain no transaction markers. With `read_committed`, they also omit the records of aborted
         transactions.
 
-        Answers with the type `application/octet-stream` have whole batches with their real base offsets. The first
-        batch may start before the requested offset. `Tidemark-Aborted-Transactions` says which batches to ignore.
-        The producer id of a transaction is a secret, so batches and this header have an alias for it, which stays the same.
+        Responses of type `application/octet-stream` contain whole batches with their actual base offsets. The first
+        batch may start before the requested offset. `Tidemark-Aborted-Transactions` says which batches to ignore. A
+        transaction's producer ID is a secret, so the batches and this header contain a stable alias instead.
 
         With `Accept: text/event-stream`, a server (but not AWS Lambda) sends each record as an event, and then waits
-        for new ones. The id of an event is its offset. A client that connects again with `Last-Event-ID` continues
-        there. With `limit`, the answer ends after so many records. A server sends at most 64 such streams at a time.
-        For a record that is too large for JSON, it sends an event of the type `skipped`, with an error and the offset.
+        for new records. An event's ID is the record's offset, and a client that reconnects with `Last-Event-ID` resumes
+        from there. With `limit`, the stream ends after that many records. A server serves at most 64 such streams
+        concurrently. For a record that is too large for JSON, it sends a `skipped` event with an error and the offset.
 
-        A key or value does not count as JSON if it is nested more than 96 deep, repeats a field, or has a number with
-        more than 1,000 digits or an exponent beyond 32 bits. So one record cannot make the whole answer unreadable.
+        A key or value is not treated as JSON if it is nested more than 96 levels deep, has a duplicate field, or
+        contains a number with more than 1,000 digits or an exponent beyond 32 bits. This prevents one record from
+        making the whole response unparsable.
       parameters:
         - name: offset
           in: query
           description: |
-            A number, `earliest` for the log start, or `latest` for the end of the log, to wait for new records. Give
+            An offset, `earliest` for the log start, or `latest` to wait for new records at the end of the log. Specify
             either `offset` or `from`.
           schema:
             type: string
@@ -1051,37 +1087,39 @@ paths:
         - name: from
           in: query
           description: |
-            Begin with the first record at or after this time. If there is none, begin at the end of the log.
+            Start at the first record whose timestamp is at or after this time. If there is no such record, start at the
+            end of the log.
           schema:
             $ref: "#/components/schemas/TimestampText"
         - name: limit
           in: query
-          description: maximum number of records; only for JSON and events
+          description: The maximum number of records. Applies only to JSON responses and event streams.
           schema: {type: integer, format: int32, minimum: 1}
         - name: max_bytes
           in: query
           description: |
-            How much to read. The answer has whole batches up to this size, but always at least one. The limit of an
-            answer is 4,500,000 bytes of batches, or 6,000,000 bytes of JSON.
+            The maximum amount of data to read. The response contains whole batches up to this size, but always at least
+            one batch. A response is limited to 4,500,000 bytes of batches, or 6,000,000 bytes of JSON.
           schema: {type: integer, format: int32, minimum: 0, default: 1048576}
         - $ref: "#/components/parameters/isolation_level"
         - name: max_wait_ms
           in: query
           description: |
-            How long to wait for new records if there are none at the offset.
+            How long to wait for new records if there are none at the offset (long polling).
 
-            On AWS, a waiting fetch occupies a Lambda function. This costs about $60 a month for each reader and
-            partition that always waits. It also counts towards the functions that the account may run at once.
-            Without it, readers ask again after a pause.
+            On AWS, a waiting fetch keeps a Lambda function running. A reader that long-polls continuously costs about
+            $60 per month for each partition, and also counts towards the account's concurrency quota. Readers that omit
+            this parameter poll again after a pause instead.
           schema: {type: integer, minimum: 0, maximum: 20000, default: 0}
         - name: key_format
           in: query
-          description: format of keys in JSON; a key that does not have this format is returned as BINARY
+          description: The format of keys in a JSON response. A key that is not in this format is returned as BINARY.
           schema:
             $ref: "#/components/schemas/Format"
         - name: value_format
           in: query
-          description: format of values in JSON; a value that does not have this format is returned as BINARY
+          description: |
+            The format of values in a JSON response. A value that is not in this format is returned as BINARY.
           schema:
             $ref: "#/components/schemas/Format"
         - $ref: "#/components/parameters/search"
@@ -1092,7 +1130,7 @@ paths:
         - $ref: "#/components/parameters/parse"
         - name: ignore_case
           in: query
-          description: With `true`, capital and small letters of `search`, `regex` and `exclude` count as equal.
+          description: If `true`, `search`, `regex` and `exclude` are case-insensitive.
           schema: {type: boolean, default: false}
       responses:
         "200":
@@ -1112,8 +1150,9 @@ paths:
               schema: {type: integer, format: int64}
             Tidemark-Aborted-Transactions:
               description: |
-                Only for batches, with `read_committed`. A comma-separated list of `producer id:first offset`. Ignore
-                the transactional batches of this producer from the first offset up to its next abort marker.
+                Sent only with batches and `read_committed`. It is a comma-separated list of `producer id:first offset`
+                entries. For each entry, ignore the producer's transactional batches from the first offset up to its
+                next abort marker.
               schema: {type: string, pattern: "^([0-9]+:[0-9]+(,[0-9]+:[0-9]+)*)?$"}
           content:
             application/json:
@@ -1131,7 +1170,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "416":
-          description: the offset is outside the log
+          description: the offset is out of range
           content:
             application/json:
               schema:
@@ -1179,9 +1218,10 @@ paths:
         - name: include_timestamps
           in: query
           description: |
-            Kafka returns `earliest` and `latest` without a timestamp. With `true`, the answer has the timestamp of the
-            first record, or of the last record before the offset. This costs one more read. The timestamp is -1 if the
-            isolation level hides that record, or compaction has removed it.
+            Kafka returns `earliest` and `latest` without a timestamp. If this is `true`, the response includes the
+            timestamp of the first record (for `earliest`), or of the last record before the offset (for `latest`). This
+            costs one additional read. The timestamp is -1 if the isolation level hides that record, or if compaction
+            has removed it.
           schema:
             enum: ["true", "false"]
       responses:
@@ -1206,11 +1246,11 @@ paths:
       operationId: listSubscriptions
       tags: [admin]
       summary: List the subscriptions of a topic
-      description: If the list is long, `metadata.next` is the URL of the next page.
+      description: If there are more results, `metadata.next` is the URL of the next page.
       parameters:
         - name: page_token
           in: query
-          description: token of the next page, from `metadata.next`
+          description: the token for the next page, from `metadata.next`
           schema: {type: string}
       responses:
         "200":
@@ -1250,9 +1290,9 @@ paths:
       tags: [admin]
       summary: Create a subscription, or change its settings
       description: |
-        The function gets the records of the topic, as the event of Lambda's own Kafka trigger. The same request again
-        changes nothing. A setting that the request leaves out, such as `filters`, gets its default.
-        `start` is only for a new subscription; use `:seek` to move an existing one.
+        The function receives the topic's records in the event format of Lambda's own Kafka trigger. The operation is
+        idempotent. A setting that the request omits, such as `filters`, is reset to its default. `start` applies only
+        to a new subscription; use `:seek` to move an existing one.
       requestBody:
         required: true
         content:
@@ -1285,7 +1325,7 @@ paths:
       summary: Delete a subscription
       responses:
         "204":
-          description: the subscription, its redrive and its replay are deleted; its dead letters stay
+          description: the subscription, its redrive and its replay were deleted; its dead letters are kept
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1299,7 +1339,7 @@ paths:
     post:
       operationId: seekSubscription
       tags: [admin]
-      summary: Continue at a time, or at an offset of one partition
+      summary: Move a subscription to a time, or to an offset in one partition
       requestBody:
         required: true
         content:
@@ -1320,7 +1360,7 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         "416":
-          description: the partition does not have this offset
+          description: the offset is out of range for the partition
           content:
             application/json:
               schema:
@@ -1334,10 +1374,10 @@ paths:
     post:
       operationId: pauseSubscription
       tags: [admin]
-      summary: Stop delivery
+      summary: Pause delivery
       description: |
-        A call of the function that has already begun is not interrupted, and `is_calling` shows it. A redrive and a replay
-        stop too, until the next `:resume`. A new one runs during the pause.
+        An invocation that is already in progress is not interrupted, and `is_calling` reports it. A running redrive or
+        replay is also paused until the next `:resume`. A redrive or replay that is started during the pause does run.
       responses:
         "200":
           description: the subscription
@@ -1358,7 +1398,7 @@ paths:
     post:
       operationId: resumeSubscription
       tags: [admin]
-      summary: Continue delivery after a pause, or at once if it waits after failures
+      summary: Resume delivery after a pause, or immediately if it is backing off after failures
       responses:
         "200":
           description: the subscription
@@ -1379,10 +1419,10 @@ paths:
     post:
       operationId: redriveSubscription
       tags: [admin]
-      summary: Send the dead letters to the function again
+      summary: Resend the dead letters to the function
       description: |
-        Sends the dead letters that exist now and were not sent again yet. The subscription `redrive` of the topic with
-        the dead letters shows the progress. If there is no new letter, the answer has a `warning`.
+        Sends the dead letters that currently exist and have not been resent yet. The `redrive` subscription of the
+        dead-letter topic shows the progress. If there are no new dead letters, the response has a `warning`.
       responses:
         "200":
           description: the subscription
@@ -1403,11 +1443,12 @@ paths:
     post:
       operationId: replaySubscription
       tags: [admin]
-      summary: Send the records of a time range to the function again
+      summary: Resend the records in a time range to the function
       description: |
-        The fields select as in a read. The subscription `<name>-replay` sends the records, each with the header
-        `tidemark-replay`. Until it is DONE, the same request changes nothing, and another one is refused. If the range
-        has no record, the answer has a `warning`. See `docs/reference/delivery.md#replays`.
+        The fields select records in the same way as in a read. A subscription named `<name>-replay` sends the records,
+        each with the `tidemark-replay` header. Until that subscription is DONE, repeating the request has no effect,
+        and a different replay request is rejected. If the range contains no records, the response has a `warning`. See
+        `docs/reference/delivery.md#replays`.
       requestBody:
         required: true
         content:
@@ -1422,7 +1463,7 @@ paths:
                     - {type: integer, format: int64, minimum: 0}
                     - $ref: "#/components/schemas/TimestampText"
                 to:
-                  description: the first time that is left out
+                  description: the end of the time range (exclusive)
                   anyOf:
                     - {type: integer, format: int64, minimum: 0}
                     - $ref: "#/components/schemas/TimestampText"
@@ -1431,7 +1472,7 @@ paths:
                 where: {type: [string, "null"]}
                 where_ignore_case: {type: [boolean, "null"]}
                 filters:
-                  description: an array of up to 10 patterns, or its JSON text
+                  description: an array of up to 10 patterns, or that array as a JSON string
                 decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
                 parse: {type: [string, array, "null"], items: {type: string}}
               examples:
@@ -1457,11 +1498,11 @@ paths:
       operationId: listQueues
       tags: [admin]
       summary: List the queues of all topics
-      description: If the list is long, `metadata.next` is the URL of the next page.
+      description: If there are more results, `metadata.next` is the URL of the next page.
       parameters:
         - name: page_token
           in: query
-          description: token of the next page, from `metadata.next`
+          description: the token for the next page, from `metadata.next`
           schema: {type: string}
       responses:
         "200":
@@ -1487,11 +1528,12 @@ paths:
       parameters:
         - name: metric
           in: query
-          description: true to also send the lag to CloudWatch, as the metric `QueueLag`. A server ignores it.
+          description: |
+            If `true`, the lag is also sent to CloudWatch as the `QueueLag` metric. A server ignores this parameter.
           schema: {type: boolean, default: false}
         - name: seconds_metric
           in: query
-          description: the same for `lag_seconds`, and the metric `QueueLagSeconds`
+          description: Works like `metric`, but sends `lag_seconds` as the `QueueLagSeconds` metric.
           schema: {type: boolean, default: false}
       responses:
         "200":
@@ -1510,11 +1552,12 @@ paths:
       tags: [admin]
       summary: Create a queue
       description: |
-        Also creates the dead-letter topic of the group, if that is missing. A queue that exists does not change, so
-        each worker may send this when it starts.
+        Also creates the group's dead-letter topic if it does not exist. An existing queue is left unchanged, so every
+        worker can safely send this request at startup.
 
-        The first queue of a group gives it `share.isolation.level=read_committed` and `tidemark.retry.backoff.ms=10000`,
-        unless it has set them. A queue whose dead letters would mix with those of another topic gets status 400.
+        Creating a group's first queue sets `share.isolation.level=read_committed` and `tidemark.retry.backoff.ms=10000`
+        on the group, unless those configs are already set. The request gets status 400 if the queue's dead letters
+        would be mixed with those of another topic.
       requestBody:
         required: true
         content:
@@ -1523,7 +1566,7 @@ paths:
               $ref: "#/components/schemas/NewQueue"
       responses:
         "200":
-          description: the queue that existed before
+          description: the existing queue
           content:
             application/json:
               schema:
@@ -1547,7 +1590,7 @@ paths:
       summary: Delete a queue
       responses:
         "204":
-          description: the queue is deleted; the records, the dead letters and the configs of the group stay
+          description: the queue was deleted; the records, the dead letters and the group's configs are kept
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1561,8 +1604,9 @@ paths:
     post:
       operationId: seekQueue
       tags: [admin]
-      summary: Continue at a time, or at an offset of one partition
-      description: Ends all locks of the partitions that it moves. Workers may keep running. After an error, repeat it.
+      summary: Move a queue to a time, or to an offset in one partition
+      description: |
+        Clears all locks in the partitions that it moves. Workers may keep running. If the request fails, retry it.
       requestBody:
         required: true
         content:
@@ -1583,7 +1627,7 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         "416":
-          description: the partition does not have this offset
+          description: the offset is out of range for the partition
           content:
             application/json:
               schema:
@@ -1597,10 +1641,10 @@ paths:
     post:
       operationId: pauseQueue
       tags: [admin]
-      summary: Stop calling the function of the queue
+      summary: Pause the queue's function
       description: |
-        Calls that have begun end as usual. A redrive stops too, until the next `:resume` or `:redrive`. Other workers of
-        the queue go on.
+        Invocations that are in progress finish normally. A running redrive is also paused until the next `:resume` or
+        `:redrive`. The queue's other workers continue.
       responses:
         "200":
           description: the queue
@@ -1621,9 +1665,10 @@ paths:
     post:
       operationId: resumeQueue
       tags: [admin]
-      summary: Call the function of the queue again
+      summary: Resume the queue's function
       description: |
-        Also ends the pause after refused calls, clears the last error, and stops counting calls whose answer was lost.
+        Also ends the backoff after refused invocations, clears the last error, and stops counting invocations whose
+        response was lost.
       responses:
         "200":
           description: the queue
@@ -1644,11 +1689,11 @@ paths:
     post:
       operationId: redriveQueue
       tags: [admin]
-      summary: Send the dead letters to the function of the queue again
+      summary: Resend the dead letters to the queue's function
       description: |
-        Sends the dead letters of this queue that exist now and were not sent again yet. One that fails again becomes a
-        new letter. `function.redrive_lag` shows the progress. It also runs if the function was paused before.
-        If the dead-letter topic has no new letter, the answer has a `warning`.
+        Sends this queue's dead letters that currently exist and have not been resent yet. A dead letter that fails
+        again produces a new dead letter. `function.redrive_lag` shows the progress. The redrive runs even if the
+        function was already paused. If the dead-letter topic has no new dead letters, the response has a `warning`.
       responses:
         "200":
           description: the queue
@@ -1669,10 +1714,10 @@ paths:
     put:
       operationId: putQueueFunction
       tags: [admin]
-      summary: Let the queue call a function, or change its settings
+      summary: Attach a function to a queue, or change the function's settings
       description: |
-        Gives the group `share.isolation.level=read_committed` and `tidemark.retry.backoff.ms=10000`, unless it has set
-        these configs. Ends a pause after refused calls, but not one of `:pause`.
+        Sets `share.isolation.level=read_committed` and `tidemark.retry.backoff.ms=10000` on the group, unless those
+        configs are already set. Ends the backoff after refused invocations, but not a pause that `:pause` started.
       requestBody:
         required: true
         content:
@@ -1702,10 +1747,10 @@ paths:
     delete:
       operationId: deleteQueueFunction
       tags: [admin]
-      summary: Stop calling the function of the queue
+      summary: Detach the function from a queue
       responses:
         "204":
-          description: the function gets no more calls; running ones end as usual, and the queue stays
+          description: the function is no longer invoked; invocations in progress finish normally, and the queue is kept
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1719,10 +1764,10 @@ paths:
     post:
       operationId: receiveDeliveries
       tags: [queues]
-      summary: Acknowledge records, and get the next ones
+      summary: Acknowledge records and receive the next ones
       description: |
-        The acknowledgements apply before any wait. After status 500 or above, some of them may have applied. It is safe
-        to send all of them again.
+        The acknowledgements are applied before the request waits for records. After a status of 500 or above, some of
+        them may have been applied. It is safe to resend all of them.
       requestBody:
         required: true
         content:
@@ -1731,7 +1776,7 @@ paths:
               $ref: "#/components/schemas/DeliveryQuery"
       responses:
         "200":
-          description: records of one partition, which this worker now holds
+          description: records from one partition, which are now locked for this worker
           content:
             application/json:
               schema:
@@ -1779,15 +1824,15 @@ paths:
       operationId: listTables
       tags: [admin]
       summary: List the Iceberg tables of all topics
-      description: If the list is long, `metadata.next` is the URL of the next page.
+      description: If there are more results, `metadata.next` is the URL of the next page.
       parameters:
         - name: page_token
           in: query
-          description: token of the next page, from `metadata.next`
+          description: the token for the next page, from `metadata.next`
           schema: {type: string}
       responses:
         "200":
-          description: the tables, sorted by topic name, also those of deleted topics
+          description: the tables, sorted by topic name, including those of deleted topics
           content:
             application/json:
               schema:
@@ -1804,7 +1849,8 @@ paths:
       operationId: getTable
       tags: [admin]
       summary: Describe the Iceberg table of a topic
-      description: The topic config `tidemark.table.enable` creates the table. It outlives its topic.
+      description: |
+        The topic config `tidemark.table.enable` creates the table. The table remains after its topic is deleted.
       responses:
         "200":
           description: the table
@@ -1826,7 +1872,7 @@ paths:
         keeps its records.
       responses:
         "204":
-          description: the table has the state `DROPPING` until the next run deletes it
+          description: the table is in the `DROPPING` state until the next run deletes it
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1839,10 +1885,10 @@ paths:
     post:
       operationId: repairTable
       tags: [admin]
-      summary: Replace the columns of a table that Spark refuses, and keep their values
+      summary: Replace the table columns that Spark rejects, and keep their values
       responses:
         "204":
-          description: the table has `repairing` until the next runs have done it, or have given up
+          description: the table reports `repairing` until later runs have completed the repair or given up
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1856,7 +1902,7 @@ paths:
       operationId: listTopicOffsets
       tags: [lookup]
       summary: Look up offsets of many partitions of one topic
-      description: Works like `listOffsets`, but an IAM policy can allow it for one topic.
+      description: Works like `listOffsets`, but an IAM policy can restrict it to one topic.
       requestBody:
         required: true
         content:
@@ -1884,7 +1930,7 @@ paths:
       operationId: listOffsets
       tags: [lookup]
       summary: Look up offsets of many partitions (Kafka's ListOffsets)
-      description: A partition may occur several times, for example with the times of a chart.
+      description: A partition may appear more than once, for example to look up each timestamp of a chart.
       requestBody:
         required: true
         content:
@@ -1912,9 +1958,9 @@ paths:
       tags: [transactions]
       summary: Initialize an idempotent or transactional producer (Kafka's InitProducerId)
       description: |
-        Without a transactional id, the answer has a new producer id. With a transactional id, it has the next epoch of
-        this id. Producers with an earlier epoch are fenced. If a transaction is still open, it is aborted and the
-        answer is 503 with CONCURRENT_TRANSACTIONS: try again.
+        Without a transactional ID, the response has a new producer ID. With a transactional ID, it has the next epoch
+        for that ID, and producers with an earlier epoch are fenced. If a transaction is still open, it is aborted, and
+        the response has status 503 with CONCURRENT_TRANSACTIONS. In that case, retry the request.
       requestBody:
         required: true
         content:
@@ -1923,7 +1969,7 @@ paths:
               $ref: "#/components/schemas/NewProducer"
       responses:
         "200":
-          description: the producer id and epoch; sequences start at 0
+          description: the producer ID and epoch; sequences start at 0
           content:
             application/json:
               schema:
@@ -1942,16 +1988,16 @@ paths:
     get:
       operationId: listTransactions
       tags: [transactions]
-      summary: List transactional ids
-      description: Sorted by id. If the list is long, `metadata.next` is the URL of the next page.
+      summary: List transactional IDs
+      description: Results are sorted by ID. If there are more results, `metadata.next` is the URL of the next page.
       parameters:
         - name: page_token
           in: query
-          description: token of the next page, from `metadata.next`
+          description: the token for the next page, from `metadata.next`
           schema: {type: string}
       responses:
         "200":
-          description: the transactional ids with their transactions
+          description: the transactional IDs with their transactions
           content:
             application/json:
               schema:
@@ -1968,10 +2014,10 @@ paths:
     get:
       operationId: getTransaction
       tags: [transactions]
-      summary: Describe a transactional id
+      summary: Describe a transactional ID
       responses:
         "200":
-          description: the id and its transaction
+          description: the ID and its transaction
           content:
             application/json:
               schema:
@@ -1991,9 +2037,9 @@ paths:
       tags: [transactions]
       summary: Commit or abort the open transaction (Kafka's EndTxn)
       description: |
-        When the answer arrives, the decision is stored and final. Repeating the same request is safe. An abort after
-        the commit returns INVALID_TXN_STATE. A commit after the abort returns PRODUCER_FENCED, also if the transaction
-        was aborted after its timeout.
+        When the response arrives, the decision is durable and final. It is safe to retry the request. An abort after a
+        commit returns INVALID_TXN_STATE. A commit after an abort returns PRODUCER_FENCED, including when the
+        transaction was aborted because it timed out.
       requestBody:
         required: true
         content:
@@ -2003,8 +2049,8 @@ paths:
       responses:
         "200":
           description: |
-            the transaction is committed or aborted; the answer has producer id and epoch for the next one, whose
-            sequences start at 0
+            The transaction was committed or aborted. The response has the producer ID and epoch for the next
+            transaction, whose sequence numbers start at 0.
           content:
             application/json:
               schema:
@@ -2113,7 +2159,7 @@ paths:
     get:
       operationId: listConsumerLags
       tags: [consumer groups]
-      summary: Say how far a group is behind in each partition
+      summary: List a consumer group's lag in each partition
       responses:
         "200":
           description: the partitions with committed offsets
@@ -2134,7 +2180,7 @@ paths:
     get:
       operationId: getConsumerLag
       tags: [consumer groups]
-      summary: Say how far a group is behind in one partition
+      summary: Get a consumer group's lag in one partition
       responses:
         "200":
           description: the lag
@@ -2153,10 +2199,10 @@ paths:
     get:
       operationId: getConsumerGroupLagSummary
       tags: [consumer groups]
-      summary: Say how far a group is behind
+      summary: Get a summary of a consumer group's lag
       responses:
         "200":
-          description: the largest lag, and the sum
+          description: the maximum lag and the total lag
           content:
             application/json:
               schema:
@@ -2172,10 +2218,10 @@ paths:
     get:
       operationId: getConsumerGroupBacklog
       tags: [consumer groups]
-      summary: Say how far a group is behind, also in partitions without a commit
+      summary: Get a consumer group's lag, including partitions without a committed offset
       responses:
         "200":
-          description: all partitions of the topics in which the group has a commit or an assignment
+          description: all partitions of the topics in which the group has a committed offset or an assignment
           content:
             application/json:
               schema:
@@ -2192,11 +2238,11 @@ paths:
     post:
       operationId: resetConsumerGroupOffsets
       tags: [consumer groups]
-      summary: Read again from a time or an offset
+      summary: Reset a consumer group's offsets to a time or an offset
       description: |
-        With a timestamp, the group continues with the first record at or after this time, in all partitions of the
-        topic or in one. With an offset, it continues there in one partition. With `partitions`, it continues at the
-        offset of each entry. The group must have no members.
+        With a timestamp, the group resumes at the first record at or after that time, either in all partitions of the
+        topic or in one partition. With an offset, it resumes at that offset in one partition. With `partitions`, it
+        resumes at the offset given in each entry. The group must have no members.
       requestBody:
         required: true
         content:
@@ -2261,19 +2307,19 @@ paths:
     get:
       operationId: getRights
       tags: [server]
-      summary: Get what the caller may do
+      summary: Get the caller's permissions
       parameters:
         - name: topic_name
           in: query
-          description: also list the rights on this topic, which need not exist
+          description: also list the permissions for this topic, which does not have to exist
           schema: {type: string}
         - name: group_id
           in: query
-          description: also list the rights on this group, which need not exist
+          description: also list the permissions for this group, which does not have to exist
           schema: {type: string}
       responses:
         "200":
-          description: the caller's rights; all of them on a server without logins
+          description: the caller's permissions; on a server without authentication, the caller has all of them
           content:
             application/json:
               schema:
@@ -2290,7 +2336,7 @@ paths:
       summary: List the live servers
       responses:
         "200":
-          description: the servers, sorted by id
+          description: the servers, sorted by ID
           content:
             application/json:
               schema:
@@ -2322,10 +2368,10 @@ paths:
     get:
       operationId: getCost
       tags: [server]
-      summary: Get the bill of all servers, the capacity to buy, and the clients that cause early flushes
-      description: >-
-        Prices the servers' requests to the table and the bucket at AWS's list prices on demand, in US dollars. The
-        requests of Lambda functions are not included. The figures of other servers are up to three minutes old.
+      summary: Get the cost of all servers, the recommended capacity, and the clients that cause early flushes
+      description: |
+        Calculates the cost of the servers' DynamoDB and S3 requests at AWS's on-demand list prices, in US dollars. The
+        requests of Lambda functions are not included. The figures from other servers can be up to three minutes old.
       responses:
         "200":
           description: the bill
@@ -2346,7 +2392,7 @@ paths:
       summary: List the users
       responses:
         "200":
-          description: the users, by name
+          description: the users, sorted by name
           content:
             application/json:
               schema:
@@ -2401,7 +2447,7 @@ paths:
       summary: List all ACLs
       responses:
         "200":
-          description: the ACLs, by principal
+          description: the ACLs, sorted by principal
           content:
             application/json:
               schema:
@@ -2425,7 +2471,7 @@ paths:
               $ref: "#/components/schemas/AclBatch"
       responses:
         "204":
-          description: all of them are stored
+          description: all of the ACLs were stored
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2446,7 +2492,7 @@ paths:
               $ref: "#/components/schemas/AclBatch"
       responses:
         "204":
-          description: none of them is stored
+          description: none of the ACLs exists any longer
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2458,10 +2504,10 @@ paths:
     get:
       operationId: listQuotas
       tags: [server]
-      summary: List the quotas, and whom this server has throttled
+      summary: List the quotas, and the clients that this server has throttled
       responses:
         "200":
-          description: the quotas, sorted by user and client id
+          description: the quotas, sorted by user and client ID
           content:
             application/json:
               schema:
@@ -2476,8 +2522,10 @@ paths:
     post:
       operationId: alterQuotas
       tags: [server]
-      summary: Set or remove the quotas of a user, a client id, or both together
-      description: The body needs a name and a rate. The rate null removes a quota, and a rate that is left out stays as it is.
+      summary: Set or remove the quotas for a user, a client ID, or a combination of both
+      description: |
+        The body must contain at least one name and one rate. A null rate removes that quota, and an omitted rate is
+        left unchanged.
       requestBody:
         required: true
         content:
@@ -2486,7 +2534,7 @@ paths:
               $ref: "#/components/schemas/Quota"
       responses:
         "204":
-          description: the change is stored, and in force on this server
+          description: the change was stored and is in effect on this server
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2505,7 +2553,7 @@ paths:
         - $ref: "#/components/parameters/registry_limit"
       responses:
         "200":
-          description: their names, sorted
+          description: the subject names, sorted
           content:
             application/json:
               schema: {type: array, items: {type: string}}
@@ -2517,7 +2565,7 @@ paths:
     post:
       operationId: findSchemaInSubject
       tags: [schemas]
-      summary: Find the version that has a schema
+      summary: Look up a schema under a subject
       parameters:
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_format"
@@ -2529,7 +2577,9 @@ paths:
             schema: {$ref: "#/components/schemas/NewSchema"}
       responses:
         "200":
-          description: the version. If none has exactly this schema, what code generators add is ignored.
+          description: |
+            The matching version. If no version has exactly this schema, the lookup ignores the additions that code
+            generators make.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/SubjectVersion"}
@@ -2544,7 +2594,7 @@ paths:
         - $ref: "#/components/parameters/permanent"
       responses:
         "200":
-          description: their numbers
+          description: the deleted version numbers
           content:
             application/json:
               schema: {type: array, items: {type: integer}}
@@ -2565,7 +2615,7 @@ paths:
         - $ref: "#/components/parameters/registry_limit"
       responses:
         "200":
-          description: their numbers
+          description: the version numbers
           content:
             application/json:
               schema: {type: array, items: {type: integer}}
@@ -2585,7 +2635,7 @@ paths:
             schema: {$ref: "#/components/schemas/NewSchema"}
       responses:
         "200":
-          description: the version that has the schema now, or had it already
+          description: the new version, or the existing version that already has this schema
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Registration"}
@@ -2600,7 +2650,7 @@ paths:
       tags: [schemas]
       summary: Find the newest version whose metadata has these properties
       parameters:
-        - {name: key, in: query, description: repeat it for more properties, schema: {type: array, items: {type: string}}}
+        - {name: key, in: query, description: repeat this parameter for each property, schema: {type: array, items: {type: string}}}
         - {name: value, in: query, description: one for each key, schema: {type: array, items: {type: string}}}
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_format"
@@ -2641,7 +2691,7 @@ paths:
         - $ref: "#/components/parameters/permanent"
       responses:
         "200":
-          description: its number
+          description: the deleted version number
           content:
             application/json:
               schema: {type: integer}
@@ -2655,7 +2705,7 @@ paths:
     get:
       operationId: getSubjectVersionText
       tags: [schemas]
-      summary: Get only the text of a version
+      summary: Get only the schema text of a version
       parameters:
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_format"
@@ -2671,14 +2721,14 @@ paths:
     get:
       operationId: listReferrers
       tags: [schemas]
-      summary: List the schemas that refer to a version
+      summary: List the schemas that reference a version
       parameters:
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_offset"
         - $ref: "#/components/parameters/registry_limit"
       responses:
         "200":
-          description: their ids
+          description: the schema IDs
           content:
             application/json:
               schema: {type: array, items: {type: integer}}
@@ -2691,7 +2741,7 @@ paths:
     post:
       operationId: checkCompatibility
       tags: [schemas]
-      summary: Test a schema as a registration would
+      summary: Check a schema's compatibility without registering it
       parameters:
         - $ref: "#/components/parameters/verbose"
         - $ref: "#/components/parameters/normalize"
@@ -2702,7 +2752,7 @@ paths:
             schema: {$ref: "#/components/schemas/NewSchema"}
       responses:
         "200":
-          description: the verdict
+          description: the result of the check
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Compatibility"}
@@ -2716,7 +2766,7 @@ paths:
     post:
       operationId: checkCompatibilityWithVersion
       tags: [schemas]
-      summary: Compare a schema with one version
+      summary: Check a schema's compatibility with one version
       parameters:
         - $ref: "#/components/parameters/verbose"
         - $ref: "#/components/parameters/normalize"
@@ -2727,7 +2777,7 @@ paths:
             schema: {$ref: "#/components/schemas/NewSchema"}
       responses:
         "200":
-          description: the verdict
+          description: the result of the check
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Compatibility"}
@@ -2758,7 +2808,7 @@ paths:
     get:
       operationId: listSchemaTypes
       tags: [schemas]
-      summary: List the types of schemas
+      summary: List the supported schema types
       responses:
         "200":
           description: AVRO, JSON and PROTOBUF
@@ -2773,13 +2823,13 @@ paths:
     get:
       operationId: getSchema
       tags: [schemas]
-      summary: Get a schema by its id
+      summary: Get a schema by its ID
       parameters:
         - $ref: "#/components/parameters/registry_format"
         - $ref: "#/components/parameters/subject_of_id"
       responses:
         "200":
-          description: the schema, also after a permanent delete
+          description: the schema, even after a permanent delete
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegisteredSchema"}
@@ -2805,14 +2855,14 @@ paths:
     get:
       operationId: listSubjectsOfSchema
       tags: [schemas]
-      summary: List the subjects that have a schema
+      summary: List the subjects that use a schema
       parameters:
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_offset"
         - $ref: "#/components/parameters/registry_limit"
       responses:
         "200":
-          description: their names
+          description: the subject names
           content:
             application/json:
               schema: {type: array, items: {type: string}}
@@ -2824,7 +2874,7 @@ paths:
     get:
       operationId: listVersionsOfSchema
       tags: [schemas]
-      summary: List the versions that have a schema
+      summary: List the subject versions that use a schema
       parameters:
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_offset"
@@ -2860,7 +2910,7 @@ paths:
     get:
       operationId: listIdsOfGuid
       tags: [schemas]
-      summary: Get the id of a schema by its GUID
+      summary: Get the ID of a schema by its GUID
       responses:
         "200":
           description: one entry, for the default context
@@ -2875,10 +2925,10 @@ paths:
     get:
       operationId: getRegistryId
       tags: [schemas]
-      summary: Get the ids of the cluster and its registry
+      summary: Get the IDs of the cluster and its registry
       responses:
         "200":
-          description: the cluster's id is `scope.clusters.kafka-cluster`
+          description: the cluster's ID is `scope.clusters.kafka-cluster`
           content:
             application/json:
               schema: {type: object, required: [id, scope], properties: {id: {type: string}, scope: {type: object}}}
@@ -2908,7 +2958,7 @@ paths:
             schema: {$ref: "#/components/schemas/RegistryConfigChange"}
       responses:
         "200":
-          description: what was set
+          description: the config that was set
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryConfigChange"}
@@ -2921,7 +2971,7 @@ paths:
       summary: Remove the config of the registry
       responses:
         "200":
-          description: the config before
+          description: the previous config
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryConfig"}
@@ -2957,7 +3007,7 @@ paths:
             schema: {$ref: "#/components/schemas/RegistryConfigChange"}
       responses:
         "200":
-          description: what was set
+          description: the config that was set
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryConfigChange"}
@@ -2970,7 +3020,7 @@ paths:
       summary: Remove the config of a subject
       responses:
         "200":
-          description: the config before
+          description: the previous config
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryConfig"}
@@ -3001,7 +3051,7 @@ paths:
             schema: {$ref: "#/components/schemas/RegistryMode"}
       responses:
         "200":
-          description: what was set
+          description: the mode that was set
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryMode"}
@@ -3014,7 +3064,7 @@ paths:
       summary: Remove the mode of the registry
       responses:
         "200":
-          description: the mode before
+          description: the previous mode
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryMode"}
@@ -3050,7 +3100,7 @@ paths:
             schema: {$ref: "#/components/schemas/RegistryMode"}
       responses:
         "200":
-          description: what was set
+          description: the mode that was set
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryMode"}
@@ -3063,7 +3113,7 @@ paths:
       summary: Remove the mode of a subject
       responses:
         "200":
-          description: the mode before
+          description: the previous mode
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegistryMode"}
@@ -3135,10 +3185,10 @@ paths:
     get:
       operationId: loadCatalogTable
       tags: [Iceberg catalog]
-      summary: Load a table. This needs READ on its topic
+      summary: Load a table (requires READ on its topic)
       responses:
         "200":
-          description: the metadata that the last run has reported
+          description: the table metadata that the last run reported
           content:
             application/json:
               schema: {type: object, required: [metadata-location, metadata]}
@@ -3167,7 +3217,7 @@ paths:
       summary: List associations
       responses:
         "200":
-          description: an empty list. Clients ask before they choose a subject.
+          description: Always an empty list. Clients send this request before they choose a subject.
           content:
             application/json:
               schema: {type: array, items: {type: object}}
@@ -3178,114 +3228,123 @@ components:
     password:
       type: http
       scheme: basic
-      description: a user of a server with `--tls-cert`
+      description: a user of a server started with `--tls-cert`
     token:
       type: http
       scheme: bearer
       bearerFormat: JWT
-      description: a token of the server's `--oidc-issuer`; its user is `jwt:SUBJECT`
+      description: a token from the server's `--oidc-issuer`; the user name is `jwt:SUBJECT`
   parameters:
     search:
       name: search
       in: query
       description: |
-        Only records that show this text, of at most 128 KiB. A key or value with a schema is searched as its decoded
-        JSON, whatever the formats are. In JSON, the text is found however a string escapes it. Bytes that are not UTF-8
-        are also found as `base64:` and the beginning of their base64. An answer ends after a search of 128 MiB.
-        With a bare `+`, it finds the text with spaces and the one with plus signs. `%2B` is only a plus.
+        Returns only records that contain this string, which can have up to 128 KiB. A key or value with a schema is
+        searched as its decoded JSON, regardless of the requested formats. In JSON, the string is found however it is
+        escaped. Bytes that are not UTF-8 can also be found with `base64:` followed by the beginning of their base64
+        encoding. A response ends after 128 MiB have been searched. If the string contains an unencoded `+`, both the
+        version with spaces and the version with plus signs match. `%2B` matches only a plus sign.
       schema: {type: string}
     regex:
       name: regex
       in: query
       description: |
-        Works like `search`, with a regular expression in the syntax of RE2. It can have 1,000 characters with all
-        repetitions written out. `^` and `$` match at each line. A bare `+` is a space.
+        Works like `search`, but takes a regular expression in RE2 syntax. The expression can have up to 1,000
+        characters after all repetitions are expanded. `^` and `$` match at the start and end of each line. An unencoded
+        `+` is a space.
       schema: {type: string}
       example: error|fatal
     exclude:
       name: exclude
       in: query
       description: |
-        Leaves out the records in which `search` would find this string, or one of a JSON array of up to 20 strings.
-        A bare `+` is a space.
+        Excludes the records in which `search` would find this string, or any string in a JSON array of up to 20
+        strings. An unencoded `+` is a space.
       schema: {type: string}
     fields:
       name: fields
       in: query
       description: |
-        Adds `fields` to each record. It lists up to 200 names as in `where`, with commas between them or as a JSON
-        array. `*` stands for the first 200 leaves of the value, the key and the headers, as far as they fit into 100,000
-        characters. An array is such a leaf, and the objects in it have leaves too. A page token is not bound to it.
+        Adds `fields` to each record. The parameter lists up to 200 field names, written as in `where`, either separated
+        by commas or as a JSON array. `*` selects the first 200 leaf fields of the value, the key and the headers, as
+        far as they fit into 100,000 characters. An array counts as a leaf, and the objects in it also have leaves. The
+        parameter may change between pages.
       schema: {type: string}
       example: status,user.id
     parse:
       name: parse
       in: query
       description: |
-        The format that gives fields to a value that is not JSON, or a JSON array of up to 10 formats to try in order.
-        A format is `lambda`, `logfmt`, `access`, `json`, `none` or a pattern. The default is
-        `["lambda","logfmt","access"]`. A bare `+` is a space. See `docs/reference/reading.md#log-lines`.
+        The format for extracting fields from a value that is not JSON, or a JSON array of up to 10 formats to try in
+        order. A format is `lambda`, `logfmt`, `access`, `json`, `none` or a pattern. The default is
+        `["lambda","logfmt","access"]`. An unencoded `+` is a space. See `docs/reference/reading.md#log-lines`.
       schema: {type: string}
       example: <_> job <name> took <ms> ms
     range_contains:
       name: contains
       in: query
-      description: Only records whose stored key or value has the UTF-8 bytes of this text. A `+` is read as in `search`.
+      description: |
+        Returns only records whose stored key or value contains the UTF-8 bytes of this string. A `+` is interpreted as
+        in `search`.
       schema: {type: string}
     range_ignore_case:
       name: ignore_case
       in: query
       description: |
-        With `true`, capital and small letters of `search`, `regex`, `exclude` and `contains` count as equal. `contains` can then have
-        1,000 bytes.
+        If `true`, `search`, `regex`, `exclude` and `contains` are case-insensitive. `contains` is then limited to 1,000
+        bytes.
       schema: {type: boolean, default: false}
     range_key:
       name: key
       in: query
       description: |
-        Only records with this key, of at most 16 KiB: its text, its JSON if it has a schema, or `base64:` and its
-        bytes. A JSON string needs no quotes, and its escapes do not count. An empty value means the empty key. A bare `+`
-        is a space.
+        Returns only records with this key, which can have up to 16 KiB. Give the key as text, as JSON if it has a
+        schema, or as `base64:` followed by its encoded bytes. A JSON string needs no quotes, and matches however it is
+        escaped. An empty value means the empty key. An unencoded `+` is a space.
       schema: {type: string}
     range_exact_key:
       name: exact_key
       in: query
-      description: Only records whose stored key has exactly these bytes, at most 16 KiB, in base64. An empty value means the empty key.
+      description: |
+        Returns only records whose stored key is exactly these bytes, which are base64-encoded and can be up to 16 KiB.
+        An empty value means the empty key.
       schema: {type: string}
     where:
       name: where
       in: query
       description: |
-        Only records that meet these conditions, as the command `read --where` takes them. A bare `+` is a space.
-        A JSON list of such texts means all of them.
+        Returns only records that meet these conditions, in the syntax of the CLI's `read --where`. An unencoded `+` is
+        a space. With a JSON array of such strings, a record must meet all of them.
       schema: {type: string, maxLength: 4096}
       example: city=Oslo and sum>100
     where_ignore_case:
       name: where_ignore_case
       in: query
-      description: whether `=` in `where` takes capital and small letters as equal. It goes neither with `!=` nor with `key=`.
+      description: Whether `=` in `where` is case-insensitive. It cannot be combined with `!=` or with `key=`.
       schema: {type: boolean, default: false}
     range_filters:
       name: filters
       in: query
       description: |
-        Only records that match one of these patterns, which are the `filters` of a subscription as JSON text. Only JSON,
-        or a line in a format of `parse`, matches a pattern for JSON here. A bare `+` is a space.
+        Returns only records that match one of these patterns, which are given as JSON in the syntax of a subscription's
+        `filters`. In a read, a pattern for JSON matches only JSON, or a line in one of the `parse` formats. An
+        unencoded `+` is a space.
 
-        Only a read has the operator `compare`, as in `{"compare":[">",10]}`. It has one or two pairs of `=`, `!=`, `<`,
-        `<=`, `>` or `>=` and a value. A text counts as the number, boolean or ISO 8601 time that it spells, and an empty
-        one as `null`, which meets only `["=",null]`. A text that is no time works only with `=` and `!=`. So do
-        `{"glob":"/api/*"}` and `{"glob-ignore-case":"/api/*"}`. A date, a month or a year stands for its whole span.
+        The `compare` operator, as in `{"compare":[">",10]}`, is available only in reads. It takes one or two pairs of
+        an operator (`=`, `!=`, `<`, `<=`, `>` or `>=`) and a value. A string is treated as the number, boolean or ISO
+        8601 time that it represents. An empty string is treated as `null`, which matches only `["=",null]`. A string
+        that is not a time can be compared only with `=` and `!=`, and the same applies to `{"glob":"/api/*"}` and
+        `{"glob-ignore-case":"/api/*"}`. A date, a month or a year stands for that whole period.
       schema: {type: string}
       example: '[{"value":{"city":["Oslo"]}}]'
     decimal_mark:
       name: decimal_mark
       in: query
       description: |
-        The decimal mark of the texts that `compare` reads as numbers. The other mark then separates groups of three
-        digits. Without it, `1,200.00` is a number. If `1,200` or `800,50` would decide about a record, the request
-        fails with DECIMAL_MARK_NEEDED. It changes neither the
-        numbers in JSON objects, nor those of the patterns, nor `numeric`.
+        The decimal separator in the strings that `compare` parses as numbers. The other character is then the thousands
+        separator. Without this parameter, `1,200.00` is parsed as a number, but the request fails with
+        DECIMAL_MARK_NEEDED if a record's match depends on how a string such as `1,200` or `800,50` is parsed. The
+        parameter does not affect JSON numbers, the numbers in the patterns, or `numeric`.
       schema: {type: string, enum: [point, comma]}
     search_in:
       name: search_in
@@ -3295,13 +3354,13 @@ components:
     include_authorized_operations:
       name: include_authorized_operations
       in: query
-      description: true to list what the caller may do with a topic
+      description: If `true`, the response lists the operations that the caller may perform on a topic.
       schema: {type: boolean, default: false}
     group_id:
       name: group_id
       in: path
       required: true
-      description: The id of a group, with at most 255 bytes. On Lambda, use only the characters of a topic name.
+      description: The group ID, of up to 255 bytes. On Lambda, use only the characters that are valid in a topic name.
       schema: {type: string}
     consumer_group_id:
       name: consumer_group_id
@@ -3333,89 +3392,94 @@ components:
       name: isolation_level
       in: query
       description: |
-        Which records the reader can see. The default is `read_committed`, but `read_uncommitted` for lookups of offsets
-        and for raw batches. Without this parameter, a page token goes on with the level of its first page.
+        Determines which records the reader can see. The default is `read_committed`, except for offset lookups and raw
+        batches, where it is `read_uncommitted`. If the parameter is omitted, a page token continues with the isolation
+        level of its first page.
       schema:
         $ref: "#/components/schemas/IsolationLevel"
     split_bytes:
       name: split_bytes
       in: query
       description: |
-        Asks for a *plan* in place of records or further counts. The plan cuts what `page_token` has left, or else the whole
-        range, into `splits` that can be read side by side. A split has at most this many stored bytes, or one block. A plan
-        has at most `limit` splits, and never more than 2,000. Its `next_page_token` has the rest. A plan is always JSON.
+        Requests a *plan* instead of records or further counts. The plan divides the rest of the read after
+        `page_token`, or the whole range if there is no token, into `splits` that can be read in parallel. A split
+        covers at most this many stored bytes, or a single block. A plan has at most `limit` splits, and never more than
+        2,000. Its `next_page_token` covers the remainder. A plan is always returned as JSON.
       schema: {type: integer, format: int64, minimum: 1}
     range_from:
       name: from
       in: query
-      description: the first time of the range
+      description: the start of the time range (inclusive)
       schema:
         $ref: "#/components/schemas/TimestampText"
     range_to:
       name: to
       in: query
-      description: the first time after the range, written like `from`
+      description: the end of the time range (exclusive), in the same format as `from`
       schema:
         $ref: "#/components/schemas/TimestampText"
     range_partition:
       name: partition
       in: query
-      description: only these partitions, such as `0,2,5`
+      description: read only these partitions, such as `0,2,5`
       schema: {type: string}
     idempotency_key:
       name: Idempotency-Key
       in: header
       description: |
-        Makes the request safe to repeat: choose a new key for each request, such as a UUID, and send the same key when
-        you repeat it. For 24 hours, a request with the same key for the same topic appends nothing and returns the
-        first offsets, with `repeated: true`. A record whose key, value or headers differ from the stored one also gets
-        a `warning`, and is not stored. A request with another number of records is refused. Each partition knows only its own keys.
-        If only some partitions were written, the repeated request writes the others.
-        After partitions were added to the topic, a repeated record may go to another partition and be written
-        twice. The key cannot be combined with a producer id. On a server with logins, each user has their own keys,
-        so repeat a request as the same user, and not through API Gateway.
+        Makes the request safe to retry. Choose a new key, such as a UUID, for each request, and send the same key when
+        you retry it. For 24 hours, a request with the same key for the same topic appends nothing, and returns the
+        original offsets with `repeated: true`. A record whose key, value or headers differ from the stored record also
+        gets a `warning`, and is not stored. A request with a different number of records is rejected.
+
+        Each partition tracks idempotency keys separately. If only some partitions were written, the retry writes the
+        others. If partitions have been added to the topic in the meantime, a retried record may go to a different
+        partition and be written twice.
+
+        An idempotency key cannot be combined with a producer ID. On a server with authentication, keys are scoped to
+        the user, so retry a request as the same user, and not through API Gateway.
       schema: {type: string, minLength: 1, maxLength: 255}
     producer_id:
       name: Tidemark-Producer-Id
       in: header
       description: |
-        The producer id of an idempotent request, together with epoch and base sequence. Or use the field `producer_id`
-        in the body. As in Kafka, -1 means no producer id. Ids from 4611686018427387904 (2^62) on are reserved for
-        idempotency keys.
+        The producer ID of an idempotent request, sent together with the epoch and the base sequence. Alternatively, use
+        the `producer_id` field in the body. As in Kafka, -1 means no producer ID. IDs from 4611686018427387904 (2^62)
+        upwards are reserved for idempotency keys.
       schema: {type: integer, format: int64, minimum: -1}
     producer_epoch:
       name: Tidemark-Producer-Epoch
       in: header
-      description: 0 or more if there is a producer id
+      description: 0 or more if there is a producer ID
       schema: {type: integer, minimum: -1, maximum: 32767}
     base_sequence:
       name: Tidemark-Base-Sequence
       in: header
-      description: the sequence number of the first record; 0 or more if there is a producer id
+      description: the sequence number of the first record; 0 or more if there is a producer ID
       schema: {type: integer, format: int32, minimum: -1}
     transactional_id:
       name: Tidemark-Transactional-Id
       in: header
-      description: the transactional id of a transactional request
+      description: the transactional ID of a transactional request
       schema: {type: string}
     transaction:
       name: transactional_id
       in: path
       required: true
       description: |
-        The percent-encoded id, or `-` if the id is in the query. API Gateway decodes paths several times, so an id with
-        `/`, `?` or `%` must be in the query.
+        The percent-encoded transactional ID, or `-` if the ID is in the query string. API Gateway decodes paths several
+        times, so an ID that contains `/`, `?` or `%` must be passed in the query string.
       schema: {type: string, minLength: 1, maxLength: 512}
     transaction_in_query:
       name: transactional_id
       in: query
-      description: the id, if the path has `-` in its place; allows every id
+      description: The transactional ID, if the path has `-` instead. Any ID can be passed this way.
       schema: {type: string, minLength: 1, maxLength: 512}
     subject:
       name: subject
       in: path
       required: true
-      description: up to 500 bytes. It may contain slashes, encoded or not.
+      description: The subject name, of up to 500 bytes. It may contain slashes, whether encoded or not.
       schema: {type: string}
     version:
       name: version
@@ -3442,12 +3506,12 @@ components:
     deleted:
       name: deleted
       in: query
-      description: include what is soft-deleted
+      description: include soft-deleted entries
       schema: {type: boolean}
     deletedOnly:
       name: deletedOnly
       in: query
-      description: list only what is soft-deleted
+      description: list only soft-deleted entries
       schema: {type: boolean}
     latestOnly:
       name: latestOnly
@@ -3457,49 +3521,51 @@ components:
     subjectPrefix:
       name: subjectPrefix
       in: query
-      description: list only subjects that begin with this text
+      description: list only subjects that begin with this prefix
       schema: {type: string}
     permanent:
       name: permanent
       in: query
-      description: remove what is soft-deleted already
+      description: permanently delete what has already been soft-deleted
       schema: {type: boolean}
     verbose:
       name: verbose
       in: query
-      description: add the messages
+      description: include the compatibility messages
       schema: {type: boolean}
     defaultToGlobal:
       name: defaultToGlobal
       in: query
-      description: answer with the registry's setting if the subject has none
+      description: return the registry's global setting if the subject has none
       schema: {type: boolean}
     normalize:
       name: normalize
       in: query
-      description: >-
-        With `true`, the types of maps that a Protobuf text writes out are folded into `map<K, V>`, and do not count as
+      description: |
+        If `true`, map entry types that a Protobuf schema spells out are folded into `map<K, V>`, and are not counted as
         messages. Nothing else changes.
       schema: {type: string}
     subject_of_id:
       name: subject
       in: query
-      description: A subject of another context is refused, because the id means another schema there. Any other has no effect.
+      description: |
+        A subject in another context is rejected, because the ID refers to a different schema there. Any other subject
+        has no effect.
       schema: {type: string}
     registry_format:
       name: format
       in: query
-      description: with `serialized`, a Protobuf schema is its descriptor in base64
+      description: with `serialized`, a Protobuf schema is returned as its base64-encoded descriptor
       schema: {type: string}
     registry_offset:
       name: offset
       in: query
-      description: how many entries to skip
+      description: the number of entries to skip
       schema: {type: integer}
     registry_limit:
       name: limit
       in: query
-      description: how many entries to return at most
+      description: the maximum number of entries to return
       schema: {type: integer}
   responses:
     SchemaText:
@@ -3516,21 +3582,22 @@ components:
           schema: {type: object, required: [error_code, message]}
     RegistryError:
       description: |
-        The first three digits of `error_code` are the HTTP status. 503 with `Retry-After`: try again.
+        The first three digits of `error_code` are the HTTP status. After status 503 with `Retry-After`, retry the
+        request.
 
         | code | meaning |
         |---|---|
-        | 40401, 40402, 40403 | no such subject, version, schema |
-        | 40404, 40406 | the subject, the version is soft-deleted already |
-        | 40405, 40407 | the subject, the version is not soft-deleted yet |
-        | 40408, 40409 | the subject has no config, no mode of its own |
-        | 409 | incompatible |
-        | 42201, 42202, 42203, 42204, 42208 | invalid schema, version, level, mode, subject |
-        | 42205 | the mode forbids it, or an imported id or version is taken |
-        | 42206 | another version refers to it |
-        | 42209 | above a limit; see `docs/reference/limits.md` |
-        | 42210 | it has a rule set |
-        | 50300 | the store has failed; try again |
+        | 40401, 40402, 40403 | subject, version or schema not found, respectively |
+        | 40404, 40406 | the subject or the version is already soft-deleted, respectively |
+        | 40405, 40407 | the subject or the version is not soft-deleted yet, respectively |
+        | 40408, 40409 | the subject has no config or no mode of its own, respectively |
+        | 409 | the schema is incompatible |
+        | 42201, 42202, 42203, 42204, 42208 | invalid schema, version, compatibility level, mode or subject, respectively |
+        | 42205 | the mode forbids the operation, or an imported ID or version is already in use |
+        | 42206 | another version references this one |
+        | 42209 | a limit is exceeded; see `docs/reference/limits.md` |
+        | 42210 | the request has a rule set |
+        | 50300 | the store failed; retry the request |
       content:
         application/json:
           schema:
@@ -3540,13 +3607,13 @@ components:
               error_code: {type: integer}
               message: {type: string}
     BadRequest:
-      description: the request does not match this description, or Kafka's rules reject it
+      description: the request does not match this API description, or Kafka's rules reject it
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Problem"
     Unauthorized:
-      description: the server needs a login, and the password or the token is missing or wrong (40101)
+      description: the server requires authentication, and the password or token is missing or invalid (40101)
       headers:
         WWW-Authenticate:
           schema: {type: string}
@@ -3555,7 +3622,9 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     Forbidden:
-      description: the caller lacks the permission that the message names (40301), or a page of another site has sent the request
+      description: |
+        the caller lacks the permission that the message names (40301), or the request came from a web page of another
+        origin
       content:
         application/json:
           schema:
@@ -3569,13 +3638,14 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     Conflict:
-      description: the epoch, sequence or transaction of the producer does not allow this
+      description: the producer's epoch, sequence number or transaction state does not allow the operation
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Problem"
     RecordsRefused:
-      description: an error of the whole request, or the reports of a request that has not stored all its records
+      description: |
+        an error for the whole request, or the delivery reports of a request that did not store all of its records
       content:
         application/json:
           schema:
@@ -3591,7 +3661,8 @@ components:
           schema:
             $ref: "#/components/schemas/OtlpStatus"
     EntriesRefused:
-      description: an error of the whole request, or the reports of a request that has stored no record or must be repeated
+      description: |
+        an error for the whole request, or the delivery reports of a request that stored no records or must be retried
       content:
         application/json:
           schema:
@@ -3599,13 +3670,13 @@ components:
               - $ref: "#/components/schemas/Problem"
               - $ref: "#/components/schemas/EntryReports"
     ConditionRefused:
-      description: nothing was stored because of the condition; the description of the operation lists the codes
+      description: nothing was stored because of the condition; the operation's description lists the error codes
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Problem"
     TooLarge:
-      description: the body, a batch or a record is larger than the limit in the message
+      description: the body, a batch or a record exceeds the limit that the message states
       content:
         application/json:
           schema:
@@ -3623,8 +3694,10 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     Error:
-      description: '406: no accepted type is available. 500: unexpected error, or damaged data. 503 with `Retry-After`: try again. 504: it is
-        unknown whether a batch was stored.'
+      description: |
+        Status 406 means that none of the accepted media types is available. Status 500 means an unexpected error or
+        corrupt data. After status 503 with `Retry-After`, retry the request. Status 504 means that it is unknown
+        whether a batch was stored.
       content:
         application/json:
           schema:

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Counts the requests of an erasure's pass, and calculates the table "An erasure" of docs/reference/prices.md. */
+/** Counts the requests of an erasure's pass, and calculates the table "Erasure" of docs/reference/prices.md. */
 @Exhaustive
 final class ErasureCostTest {
     private static final int SEGMENTS = 4;
