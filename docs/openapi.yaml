@@ -4230,7 +4230,7 @@ components:
       description: |
         What the caller agrees to. If a request has this list, even an empty one, a change that can delete data or move
         keys is refused with CONSENT_NEEDED unless the list names it. Without the list, the request is the caller's own
-        choice. See `docs/reference/configs.md#consent`.
+        choice. See `docs/reference/configs.md#changes-that-require-confirmation`.
       type: [array, "null"]
       maxItems: 3
       items: {$ref: "#/components/schemas/Consent"}
@@ -4907,7 +4907,7 @@ components:
           format: int64
         lag_seconds:
           description: |
-            the age of the record at `start_offset`, as `docs/reference/delivery.md#metrics-of-the-lag` measures it; 0 without
+            the age of the record at `start_offset`, as `docs/reference/delivery.md#lag-metrics` measures it; 0 without
             a lag, and null if it could not be read
           type: [integer, "null"]
           format: int64

@@ -1,6 +1,6 @@
 # Container image of the functions, for regions or setups without SnapStart. It starts faster with a cache of loaded and
 # linked classes. The module in infra/ deploys the zip with SnapStart instead, which starts even faster.
-# docs/internals/inner-costs.md compares both.
+# docs/internals/inner-costs.md has the startup times without a snapshot.
 #
 #   ./mvnw -B verify -DskipTests -pl functions -am
 #   docker build -t tidemark-functions functions

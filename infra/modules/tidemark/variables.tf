@@ -542,7 +542,7 @@ variable "route_metrics" {
 # Server
 
 variable "server" {
-  description = "Runs servers for Kafka clients on Fargate, with TLS and authentication. By default, there are no servers. [Servers on AWS](../../../docs/servers-on-aws.md#settings-of-the-module) explains each field."
+  description = "Runs servers for Kafka clients on Fargate, with TLS and authentication. By default, there are no servers. [Servers on AWS](../../../docs/servers-on-aws.md#module-settings) explains each field."
   type = object({
     archive_file              = string
     vpc_id                    = string

@@ -92,7 +92,7 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
                         : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
                                 + " whose old end is unknown.");
         new ErasurePlanText(outcome.erasures()).risk().ifPresent(lines::add);
-        lines.add(RestoreText.PRODUCERS + " Then go through docs/backup-and-restore.md#after-the-switch.");
+        lines.add(RestoreText.PRODUCERS + " Then go through docs/backup-and-restore.md#after-the-cutover.");
         return lines;
     }
 }

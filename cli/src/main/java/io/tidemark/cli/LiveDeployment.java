@@ -90,7 +90,7 @@ final class LiveDeployment implements AutoCloseable {
                             .map(owner -> "The bucket belongs to " + owner + ", and nothing")
                             .orElse("Nothing")
                     + " shows that this bucket has ever belonged to the table " + table() + ". Check both names."
-                    + " If they are right, see docs/reference/recovery.md#restore-by-hand.");
+                    + " If they are right, see docs/reference/recovery.md#restore-manually.");
         }
     }
 

@@ -168,7 +168,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         text.command("terraform apply");
         text.say(
                 "",
-                "4. Start your servers with the new table, and go through docs/backup-and-restore.md#after-the-switch.");
+                "4. Start your servers with the new table, and go through docs/backup-and-restore.md#after-the-cutover.");
         text.say("", "   " + RestoreText.PRODUCERS);
         text.say("", "   If you use the policy of docs/reference/recovery.md#permissions, give it the new table.");
         text.say("", "5. When you no longer need the old table, delete it. It has values that no erasure reaches.");

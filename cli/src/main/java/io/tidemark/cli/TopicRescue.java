@@ -227,7 +227,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
             text.say("", "It was deleted and created again, with " + partitions + ". Producers write to that topic.");
             text.say(
                     "",
-                    "The next commands use another name. To get the old one, see docs/reference/recovery.md#a-rescue.");
+                    "The next commands use another name. To get the old one, see docs/reference/recovery.md#single-topic-restore.");
         }
         String target = withSuffix(topic, "-rescued");
         for (int number = 2; today.containsKey(target); number++) {

@@ -100,7 +100,7 @@ public final class PartitionFetcher {
         Function<FetchRequest, FetchBatchCollector> collector =
                 fetch -> new FetchBatchCollector(fetch, snapshot, ByteBuffer::allocate, new SmallObjectBudget(), until);
         return collector.apply(request).readFromTime(timestamp).orElseGet(() -> {
-            // Only a lookup can be sure that nothing matches; see docs/internals/reads.md#why.
+            // Only a lookup can be sure that nothing matches; see docs/internals/reads.md#design-decisions.
             long offset = new OffsetFinder(snapshot, timestamp, request.isolation(), false)
                     .answer()
                     .offsetOrEnd();

@@ -150,7 +150,7 @@ final class KeySearch {
             return rest.next() < snapshot.mergedOffset();
         }
 
-        /** Returns the next offsets whose aborted transactions are loaded. Call it before their items are read; see docs/internals/reads.md#why. */
+        /** Returns the next offsets whose aborted transactions are loaded. Call it before their items are read; see docs/internals/reads.md#design-decisions. */
         private Offsets loadAborts(long records) {
             if (!lastSnapshot.equals(Optional.of(snapshot)) || !aborts.offsets().contains(rest.next())) {
                 aborts = LogStretch.Aborts.read(snapshot, rest, records);

@@ -126,7 +126,7 @@ public record TableRestore(String table, String purpose, Instant time) {
                 .orElseThrow(
                         () -> new RepairException("the table " + table + " has no point-in-time backups, so it cannot"
                                 + " be restored. Terraform's next apply turns them on, for times after that. If you have a backup"
-                                + " of another kind, see docs/reference/recovery.md#restore-by-hand."));
+                                + " of another kind, see docs/reference/recovery.md#restore-manually."));
         String possible = " The table " + table + " can be restored to a time from "
                 + window.earliest().plusMillis(999).truncatedTo(ChronoUnit.SECONDS) + " to "
                 + now.truncatedTo(ChronoUnit.SECONDS) + ".";
