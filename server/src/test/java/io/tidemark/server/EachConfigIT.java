@@ -41,6 +41,7 @@ final class EachConfigIT {
             "false",
             "compact",
             "gzip",
+            "zstd",
             "LogAppendTime",
             "0:1",
             "id long",

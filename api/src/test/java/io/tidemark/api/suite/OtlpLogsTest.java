@@ -110,9 +110,9 @@ abstract class OtlpLogsTest {
 
         JsonNode page = read(
                 "stats",
-                quoted("{'group_by':['resource.service.name'],'numbers':['attributes.http.response.status_code']}"));
+                quoted("{'group_by':['resource.service.name'],'results':[{'sum':'attributes.http.response.status_code'}]}"));
 
-        assertThat(page.path("groups")).singleElement().asString().contains("checkout", "1000");
+        assertThat(page.path("rows")).singleElement().asString().contains("checkout", "1000");
     }
 
     @Test

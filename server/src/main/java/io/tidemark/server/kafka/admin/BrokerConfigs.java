@@ -74,7 +74,9 @@ public final class BrokerConfigs {
                 names.addAll(namesOf(config.name()));
             }
         }
-        topics.configs().forEach((name, value) -> set(namesOf(name).get(0), value));
+        // Tidemark's own topic configs have no broker config that sets their default.
+        topics.configs()
+                .forEach((name, value) -> namesOf(name).stream().findFirst().ifPresent(first -> set(first, value)));
         groupSettings.forEach((name, value) -> {
             if (GROUP_SETTING.matcher(name).matches() && !definition(name).internalConfig) {
                 set(name, value);
