@@ -323,7 +323,8 @@ class RestoreDirectoryIT {
         String out = restore(data(), backup()).out();
 
         assertThat(out)
-                .contains("repeats 0 erasures", "idempotent", "#after-the-switch", "ACLs are those of the earlier data")
+                .contains(
+                        "repeats 0 erasures", "idempotent", "#after-the-cutover", "ACLs are those of the earlier data")
                 .doesNotContain("with their tables");
         String command = "  tidemark restore ";
         String back = out.substring(out.indexOf(command) + command.length()).strip();

@@ -98,11 +98,14 @@ final class GroupConfigTest {
     }
 
     @Test
-    void configOfDeadLettersIsDescribedOnlyIfSet() {
-        assertThat(value(GroupConfigs.of(Map.of("errors.deadletterqueue.topic.name", "")))
-                        .described())
-                .contains(GroupConfigKey.DEAD_LETTER_TOPIC)
-                .doesNotContain(GroupConfigKey.DEAD_LETTER_COPY);
+    void configThatKafkaLacksIsDescribedOnlyIfSet() {
+        GroupConfigKey backoff = GroupConfigKey.RETRY_BACKOFF;
+
+        assertThat(GroupConfig.DEFAULTS.described())
+                .contains(GroupConfigKey.DEAD_LETTER_TOPIC, GroupConfigKey.DEAD_LETTER_COPY)
+                .doesNotContain(backoff);
+        assertThat(value(GroupConfigs.of(Map.of(backoff.configName(), "0"))).described())
+                .contains(backoff);
     }
 
     private static KafkaErrorDetails refusal(ResultOrError<GroupConfig> result) {
