@@ -59,7 +59,7 @@ public final class HistogramCommand implements Runnable {
 
     @Option(
             names = "--by",
-            paramLabel = "WIDTH",
+            paramLabel = "UNIT",
             converter = BucketWidth.Converter.class,
             description = "one bar for each " + BucketWidth.DESCRIPTION + ", in --zone")
     Optional<BucketWidth> by = Optional.empty();

@@ -48,7 +48,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
 
     @Option(
             names = "--by",
-            paramLabel = "WIDTH",
+            paramLabel = "UNIT",
             converter = BucketWidth.Converter.class,
             description = "a row for each " + BucketWidth.DESCRIPTION)
     Optional<BucketWidth> by = Optional.empty();
