@@ -5,7 +5,6 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
@@ -55,16 +54,25 @@ final class TopicConfigUpdater {
 
     private Optional<ResultOrError<Topic>> tryAlter(
             TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
-        ResultOrError<TopicItem> found = topics.findLive(name);
-        ResultOrError<TopicConfig> altered =
-                found.then(item -> changes.apply(item.topic()).then(wanted -> validate(item.topic(), wanted)));
-        if (altered instanceof ResultOrError.Failure<TopicConfig> refused) {
-            return Optional.of(ResultOrError.failure(refused.details()));
-        }
-        TopicItem item = ((ResultOrError.Success<TopicItem>) found).value();
-        TopicConfig config = ((ResultOrError.Success<TopicConfig>) altered).value();
-        if (!config.equals(item.topic().config()) && !commit(item, config)) {
-            return Optional.empty();
+        return switch (topics.findLive(name)) {
+            case ResultOrError.Failure(var details) -> Optional.of(ResultOrError.failure(details));
+            case ResultOrError.Success(var item) -> tryAlter(item, changes.apply(item.topic()));
+        };
+    }
+
+    private Optional<ResultOrError<Topic>> tryAlter(TopicItem item, ResultOrError<List<TopicConfigChange>> changes) {
+        return switch (changes.then(wanted -> validate(item.topic(), wanted))) {
+            case ResultOrError.Failure(var details) -> Optional.of(ResultOrError.failure(details));
+            case ResultOrError.Success(var config) -> tryStore(item, config);
+        };
+    }
+
+    private Optional<ResultOrError<Topic>> tryStore(TopicItem item, TopicConfig config) {
+        if (!config.equals(item.topic().config())) {
+            boolean isCommitted = commit(item, config);
+            if (!isCommitted) {
+                return Optional.empty();
+            }
         }
         // Schedule maintenance even if the configs are unchanged: an earlier request may have stored the same
         // configs, and then crashed before it scheduled maintenance.
@@ -100,9 +108,11 @@ final class TopicConfigUpdater {
             TopicItem.sameTopicConditions(found.topic().id()).forEach(update::when);
             update.set(TopicItem.REPLICAS, ItemValue.of(factor));
             ItemKey key = TopicItem.key(name);
-            return items.update(key, update.build()) instanceof ConditionalWriteResult.Applied<Item> applied
-                    ? ResultOrError.of(TopicItem.decode(key, applied.item()).topic())
-                    : UncachedTopicReader.unknown(name);
+            return switch (items.update(key, update.build())) {
+                case ConditionalWriteResult.Applied(var item) ->
+                    ResultOrError.of(TopicItem.decode(key, item).topic());
+                case ConditionalWriteResult.ConditionFailed<?> _ -> UncachedTopicReader.unknown(name);
+            };
         });
     }
 }
