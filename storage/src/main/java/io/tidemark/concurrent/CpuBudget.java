@@ -1,21 +1,20 @@
 package io.tidemark.concurrent;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The CPU time of the request that the calling thread works on. Each loop whose cost a client can choose asks it between
- * two steps. A loop that fills a page ends the page, after at least one step. Any other loop refuses the request.
+ * Tracks the CPU time of the request that the calling thread works on. Every loop whose cost depends on the client's
+ * input checks the budget between iterations. When the budget is used up, a loop that fills a page of results ends the
+ * page, after at least one iteration. Any other loop rejects the request.
  *
- * <p>A host starts a budget with {@link CpuLimit#call}. Without one, as in a user's own program, nothing is limited.
+ * <p>A host starts a budget with {@link CpuLimit#call}. Outside of such a call, nothing is limited.
  */
 public final class CpuBudget {
-    private static final ThreadLocal<@Nullable Meter> METER = new ThreadLocal<>();
+    private static final ScopedValue<Meter> METER = ScopedValue.newInstance();
 
     private final Semaphore places;
     private final long shortNanos;
@@ -25,7 +24,9 @@ public final class CpuBudget {
     // guarded by this
     private Place place = Place.NOT_ASKED;
 
-    /** Whether the request is one of the long ones of its pool. It asks only once, so a refusal is final. */
+    /**
+     * Whether the request holds one of its pool's permits for long requests. It asks only once, so a refusal is final.
+     */
     private enum Place {
         NOT_ASKED,
         TAKEN,
@@ -37,11 +38,14 @@ public final class CpuBudget {
         private final CpuBudget budget = CpuBudget.this;
         private long countedUntil = cpuNanos.getAsLong();
 
-        /** Returns the time of all threads. */
+        /** Adds the time that this thread has used since the last call, and returns the total of all threads. */
         long read() {
             long before = countedUntil;
             countedUntil = cpuNanos.getAsLong();
-            return countedUntil == before ? usedNanos.get() : usedNanos.addAndGet(countedUntil - before);
+            if (countedUntil == before) {
+                return usedNanos.get();
+            }
+            return usedNanos.addAndGet(countedUntil - before);
         }
     }
 
@@ -51,10 +55,16 @@ public final class CpuBudget {
         this.cpuNanos = cpuNanos;
     }
 
-    /** Returns whether the request must end: it has used its time, or it is long and its pool has enough such. */
+    /**
+     * Returns whether the request must end, because it has used all its time, or because it has become long and no
+     * permit for long requests is free.
+     */
     public static boolean isUsedUp() {
+        if (!METER.isBound()) {
+            return false;
+        }
         Meter meter = METER.get();
-        return meter != null && meter.budget.forbids(meter.read());
+        return meter.budget.forbids(meter.read());
     }
 
     /**
@@ -68,9 +78,13 @@ public final class CpuBudget {
         }
     }
 
-    /** Refuses the request unless it may be long. For work that needs much memory from its start. */
+    /** Takes a permit for long requests, or rejects the request. Call it before work that needs much memory at once. */
     public static void requirePlace() {
-        if (current().filter(meter -> !meter.budget.takePlace()).isPresent()) {
+        if (!METER.isBound()) {
+            return;
+        }
+        boolean hasPermit = METER.get().budget.takePlace();
+        if (!hasPermit) {
             throw CpuLimitException.busy();
         }
     }
@@ -80,42 +94,43 @@ public final class CpuBudget {
     }
 
     public static long usedNanos() {
-        Meter meter = METER.get();
-        return meter == null ? 0 : meter.read();
+        return METER.isBound() ? METER.get().read() : 0;
     }
 
     public static boolean isLong() {
+        if (!METER.isBound()) {
+            return false;
+        }
         Meter meter = METER.get();
-        return meter != null && meter.read() > meter.budget.shortNanos;
+        return meter.read() > meter.budget.shortNanos;
     }
 
     /** Counts a cost that the clock does not show, such as a request to a store. */
     public static void charge(Duration cost) {
-        current().ifPresent(meter -> meter.budget.usedNanos.addAndGet(cost.toNanos()));
+        if (METER.isBound()) {
+            METER.get().budget.usedNanos.addAndGet(cost.toNanos());
+        }
     }
 
-    /** Returns the work in a form that counts for this request on any thread. It must end before the request does. */
+    /**
+     * Wraps the work so that its CPU time counts for this request on any thread. It must end before the request does.
+     */
     public static <T> Supplier<T> shared(Supplier<T> work) {
-        return current()
-                .<Supplier<T>>map(meter -> () -> meter.budget.count(work))
-                .orElse(work);
-    }
-
-    private static Optional<Meter> current() {
-        return Optional.ofNullable(METER.get());
+        if (!METER.isBound()) {
+            return work;
+        }
+        CpuBudget budget = METER.get().budget;
+        return () -> budget.count(work);
     }
 
     <T> T count(Supplier<T> work) {
-        Meter outer = METER.get();
-        if (outer != null && outer.budget.equals(this)) {
+        if (METER.isBound() && METER.get().budget.equals(this)) {
             return work.get();
         }
         Meter meter = new Meter();
-        METER.set(meter);
         try {
-            return work.get();
+            return ScopedValue.where(METER, meter).call(work::get);
         } finally {
-            METER.set(outer);
             meter.read();
         }
     }
@@ -126,7 +141,8 @@ public final class CpuBudget {
 
     private synchronized boolean takePlace() {
         if (place == Place.NOT_ASKED) {
-            place = places.tryAcquire() ? Place.TAKEN : Place.REFUSED;
+            boolean isAcquired = places.tryAcquire();
+            place = isAcquired ? Place.TAKEN : Place.REFUSED;
         }
         return place == Place.TAKEN;
     }

@@ -3,7 +3,12 @@ package io.tidemark.concurrent;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
-/** The CPU time of a thread. A look at it is a system call, so this class looks at most once in a millisecond. */
+/**
+ * Measures the CPU time of a thread. That takes a system call, so each thread caches the value for a millisecond.
+ *
+ * <p><b>Do not run requests on virtual threads.</b> Java does not measure their CPU time, so this clock falls back to
+ * wall-clock time. A request that only waits for a store would then use up its {@link CpuBudget}, and be rejected.
+ */
 final class ThreadCpuClock {
     private static final long LOOK_NANOS = 1_000_000;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -14,7 +19,7 @@ final class ThreadCpuClock {
 
     private ThreadCpuClock() {}
 
-    /** Returns the time of the calling thread. If Java cannot measure it, returns the time that has passed. */
+    /** Returns the CPU time of the calling thread, or wall-clock time if Java cannot measure it. */
     static long nanos() {
         return OF_THREAD.get().read();
     }
