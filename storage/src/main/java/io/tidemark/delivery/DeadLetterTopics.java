@@ -111,9 +111,10 @@ public final class DeadLetterTopics {
             kept.entrySet()
                     .removeIf(each ->
                             check.covers(read, each.getKey(), each.getValue().key()));
-            return kept.isEmpty()
-                    ? ResultOrError.of(0L)
-                    : write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
+            if (kept.isEmpty()) {
+                return ResultOrError.of(0L);
+            }
+            return write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
         });
     }
 

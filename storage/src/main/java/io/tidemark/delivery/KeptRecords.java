@@ -19,9 +19,11 @@ final class KeptRecords implements AutoCloseable {
     }
 
     void keep(Subscription subscription, SubscriptionCursor cursor, RecordsToDeliver records) {
-        kept = memory.tryRenewForLong(records.sizeBytes())
-                ? Optional.of(new Selection(subscription, cursor, records))
-                : Optional.empty();
+        if (memory.tryRenewForLong(records.sizeBytes())) {
+            kept = Optional.of(new Selection(subscription, cursor, records));
+        } else {
+            kept = Optional.empty();
+        }
     }
 
     /** Forgets the records if they were selected with other settings, or before a seek or a failure. */

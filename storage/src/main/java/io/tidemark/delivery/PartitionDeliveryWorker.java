@@ -241,7 +241,10 @@ record PartitionDeliveryWorker(
             }
             boolean isCurrent = cursor.revision() == settingsRevision && !notBefore.isAfter(now);
             settingsRevision = cursor.revision();
-            return isCurrent || readSettings() ? deliver(cursor) : Optional.empty();
+            if (!isCurrent && !readSettings()) {
+                return Optional.empty();
+            }
+            return deliver(cursor);
         }
 
         private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor) {
@@ -258,15 +261,18 @@ record PartitionDeliveryWorker(
                 }
                 FetchResult fetched = fetch(partition.topic(), name.partition(), from, FETCH_BYTES);
                 reserved.shrinkTo(fetched instanceof FetchedBatches batches ? batches.sizeBytes() : 0);
-                if (fetched instanceof FetchResult.OutOfRange outOfRange) {
-                    return skipTo(outOfRange.logStartOffset(), cursor);
+                FetchedBatches found;
+                switch (fetched) {
+                    case FetchResult.OutOfRange outOfRange -> {
+                        return skipTo(outOfRange.logStartOffset(), cursor);
+                    }
+                    case FetchResult.FailedFetch failed -> {
+                        return tryLater(
+                                cursor,
+                                "cannot read the records: " + failed.details().message());
+                    }
+                    case FetchedBatches batches -> found = batches;
                 }
-                if (fetched instanceof FetchResult.FailedFetch failed) {
-                    return tryLater(
-                            cursor,
-                            "cannot read the records: " + failed.details().message());
-                }
-                FetchedBatches found = (FetchedBatches) fetched;
                 ahead = Optional.of(new HeldBatches(
                         from,
                         found.nextOffset(),
@@ -334,7 +340,11 @@ record PartitionDeliveryWorker(
         /** Pauses after a failure that is not the fault of the function. A new one is first tried again a few times. */
         private Optional<SubscriptionCursor> tryLater(SubscriptionCursor cursor, String error) {
             SubscriptionCursor later = DeliveryRetryPolicy.afterOwnFailure(cursor, error, now());
-            if (later.attempts().lastError().equals(cursor.attempts().lastError()) || ++ownFailures > QUICK_RETRIES) {
+            if (later.attempts().lastError().equals(cursor.attempts().lastError())) {
+                return save(cursor, later, true);
+            }
+            ownFailures++;
+            if (ownFailures > QUICK_RETRIES) {
                 return save(cursor, later, true);
             }
             environment.sleeper().sleep(STORE_RETRY);
@@ -556,10 +566,12 @@ record PartitionDeliveryWorker(
             if (isOwnWrite(current) || next.next() == expected.next()) {
                 return current;
             }
-            return current.flatMap(
-                    found -> found.next() == expected.next() && found.lease().equals(expected.lease())
-                            ? save(found, found.withProgressOf(next), true)
-                            : current);
+            return current.flatMap(found -> {
+                if (found.next() == expected.next() && found.lease().equals(expected.lease())) {
+                    return save(found, found.withProgressOf(next), true);
+                }
+                return current;
+            });
         }
 
         /**
@@ -592,7 +604,9 @@ record PartitionDeliveryWorker(
                             next.totals().skipped() - expected.totals().skipped(),
                             next.totals().deadLetters() - expected.totals().deadLetters()));
                     lastWritten = applied.item().revision();
-                    settingsRevision = expected.revision() == settingsRevision ? lastWritten : settingsRevision;
+                    if (expected.revision() == settingsRevision) {
+                        settingsRevision = lastWritten;
+                    }
                     yield Optional.of(applied.item());
                 }
                 case ConditionalWriteResult.ConditionFailed<SubscriptionCursor> failed -> failed.current();

@@ -219,9 +219,10 @@ record RecordsToDeliver(
             if (hasNoContent && !(replay.isPresent() && isLeftOut.test(tooLarge, stored))) {
                 return takeTooLarge(delivered(DeadLetterTopics.withoutContent(tooLarge)));
             }
-            return (isLeftOut.test(tooLarge, stored) || test(stored) == Verdict.PASSED_OVER)
-                    ? cut(tooLarge.offset() + 1)
-                    : takeTooLarge(stored);
+            if (isLeftOut.test(tooLarge, stored) || test(stored) == Verdict.PASSED_OVER) {
+                return cut(tooLarge.offset() + 1);
+            }
+            return takeTooLarge(stored);
         }
 
         private boolean takeTooLarge(DeliveredRecord delivered) {

@@ -24,8 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Starts a replay: a second subscription on the topic of its owner, whose cursors end behind the last record of a time
- * range. Thread-safe.
+ * Starts a replay. A replay is a second subscription on the same topic as the subscription that owns it. Its cursors
+ * end after the last record of a time range. Thread-safe.
  */
 record ReplayStarter(
         SubscriptionStore store,
@@ -57,13 +57,14 @@ record ReplayStarter(
             return refused("A replay of other records has not ended. Wait for it, or delete the subscription "
                     + running.get().name() + ".");
         }
-        // A handler takes only a mark that is higher than the last, so the clock must not decide alone.
+        // Each replayed record carries this mark in a header, and a handler may ignore a mark that is not higher than
+        // the last one. So the mark must increase even if the clock does not.
         long mark = Math.max(
                 environment.clock().millis(),
                 last.flatMap(Subscription::replay).map(Replay::mark).orElse(0L) + 1);
         Subscription replay = running.orElseGet(() ->
                 owner.replayWith(new Replay(mark, wanted), environment.random().nextLong()));
-        // The slow part comes before the first write.
+        // Look up all offsets before the first write, because the lookups are the slow part.
         Map<Integer, SubscriptionCursor> cursors = new ConcurrentHashMap<>();
         creation.forEachPartition(topic, partition -> {
             long first = startFinder.find(topic, partition, wanted.fromMs());
@@ -74,14 +75,17 @@ record ReplayStarter(
                             ? SubscriptionCursor.first(replay, first).endingAt(end)
                             : SubscriptionCursor.first(replay, 0));
         });
-        last.filter(any -> running.isEmpty()).ifPresent(store::delete);
+        if (last.isPresent() && running.isEmpty()) {
+            store.delete(last.get());
+        }
         return creation.complete(
                         running,
                         replay,
                         topic,
                         partition -> cursors.getOrDefault(partition, SubscriptionCursor.first(replay, 0)))
                 .map(started -> {
-                    // A change of the owner that ran just now has not seen this replay.
+                    // If the owner was changed concurrently, that change did not see the new replay. So apply it to the
+                    // replay now.
                     store.find(topic.id(), owner.name())
                             .filter(now -> !now.equals(owner))
                             .ifPresent(store::updateFollowersOf);

@@ -111,8 +111,11 @@ public interface SubscriberInvoker {
             private static final Duration LONGEST_PAUSE = Duration.ofMinutes(15);
 
             public Unavailable {
-                retryAfter = retryAfter.isNegative() ? Duration.ZERO : retryAfter;
-                retryAfter = retryAfter.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : retryAfter;
+                if (retryAfter.isNegative()) {
+                    retryAfter = Duration.ZERO;
+                } else if (retryAfter.compareTo(LONGEST_PAUSE) > 0) {
+                    retryAfter = LONGEST_PAUSE;
+                }
                 handled = Set.copyOf(handled);
             }
 

@@ -197,8 +197,10 @@ public record SubscriptionCreator(
 
     ResultOrError<Subscription> complete(
             Optional<Subscription> existing, Subscription wanted, Topic topic, IntFunction<SubscriptionCursor> first) {
-        Optional<Subscription> saved =
-                existing.equals(Optional.of(wanted)) ? existing : save(wanted, existing.isEmpty());
+        Optional<Subscription> saved = existing;
+        if (!existing.equals(Optional.of(wanted))) {
+            saved = save(wanted, existing.isEmpty());
+        }
         if (saved.isEmpty()) {
             return ResultOrError.failure(
                     KafkaError.REQUEST_TIMED_OUT,

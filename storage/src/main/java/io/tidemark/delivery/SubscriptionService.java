@@ -481,11 +481,13 @@ public final class SubscriptionService {
                     store.update(subscription, subscription.droppedConditionsUpdate());
                 }
             });
-            if (!store.deleteIfOrphan(subscription) && !subscription.paused()) {
+            boolean isDeleted = store.deleteIfOrphan(subscription);
+            if (!isDeleted && !subscription.paused()) {
                 partitionsOf(subscription).forEach(partitions::add);
             }
         });
-        return starter.check(List.copyOf(partitions), replayIds, start).filter(lag -> isComplete);
+        Optional<Duration> lag = starter.check(List.copyOf(partitions), replayIds, start);
+        return isComplete ? lag : Optional.empty();
     }
 
     /** Reads only cursors, because the function that checks each minute has no access to the bucket. */

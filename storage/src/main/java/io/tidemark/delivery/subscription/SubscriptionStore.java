@@ -123,9 +123,10 @@ public final class SubscriptionStore {
      * deleted.
      */
     public Optional<Subscription> update(Subscription subscription, ItemUpdate update) {
-        return items.update(subscription.key(), update) instanceof ConditionalWriteResult.Applied<Item> applied
-                ? Optional.of(Subscription.decode(subscription.key(), applied.item()))
-                : Optional.empty();
+        return switch (items.update(subscription.key(), update)) {
+            case ConditionalWriteResult.Applied(var item) -> Optional.of(Subscription.decode(subscription.key(), item));
+            case ConditionalWriteResult.ConditionFailed<?> _ -> Optional.empty();
+        };
     }
 
     /**
