@@ -86,18 +86,21 @@ final class HandlerDependencyFactory {
     HandlerDependencies service(Map<String, String> variables) {
         FunctionSettings settings = FunctionSettings.of(variables);
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
-        if (settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation aws) {
-            if (aws.usesNativeCipher()) {
-                NativeCipher.install();
+        return switch (settings.stores()) {
+            case FunctionSettings.StoreLocation.AwsLocation aws -> {
+                if (aws.usesNativeCipher()) {
+                    NativeCipher.install();
+                }
+                AwsStores opened = AwsStores.open(aws.settings(), environment.random());
+                closeStores = opened::close;
+                yield service(opened.objects(), opened.items(), environment, settings);
             }
-            AwsStores opened = AwsStores.open(aws.settings(), environment.random());
-            closeStores = opened::close;
-            return service(opened.objects(), opened.items(), environment, settings);
-        }
-        EmbeddedStore opened =
-                EmbeddedStore.open(((FunctionSettings.StoreLocation.Embedded) settings.stores()).directory());
-        closeStores = opened::close;
-        return service(opened.objects(), opened.items(), environment, settings);
+            case FunctionSettings.StoreLocation.Embedded embedded -> {
+                EmbeddedStore opened = EmbeddedStore.open(embedded.directory());
+                closeStores = opened::close;
+                yield service(opened.objects(), opened.items(), environment, settings);
+            }
+        };
     }
 
     private HandlerDependencies service(

@@ -12,7 +12,10 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.lambda.LambdaClientBuilder;
 
-/** Gives one read a tenth of the account's unreserved concurrency, so that several reads leave room for the writers. */
+/**
+ * Limits the parallelism of one read to a tenth of the account's unreserved Lambda concurrency, so that several
+ * concurrent reads still leave capacity for writes.
+ */
 final class QuotaReadWidth implements ReadWidth {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaReadWidth.class);
     private static final Duration VALID = Duration.ofHours(1);

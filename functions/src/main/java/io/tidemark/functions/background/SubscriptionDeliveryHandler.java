@@ -77,10 +77,10 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
         private synchronized void add(int records, Answer answer) {
             invocation.add(InvocationMetric.RECORDS, records);
             invocation.add(InvocationMetric.SUBSCRIPTION_FAILED_CALLS, answer instanceof Answer.Handled ? 0 : 1);
-            if (answer instanceof Answer.Failed) {
-                invocation.addError("FUNCTION_FAILED");
-            } else if (answer instanceof Answer.Unavailable) {
-                invocation.addError("FUNCTION_UNAVAILABLE");
+            switch (answer) {
+                case Answer.Handled _ -> {}
+                case Answer.Failed _ -> invocation.addError("FUNCTION_FAILED");
+                case Answer.Unavailable _ -> invocation.addError("FUNCTION_UNAVAILABLE");
             }
         }
 
