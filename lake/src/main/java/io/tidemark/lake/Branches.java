@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Names the types of values, and finds the branch of a union for which a struct was made before there was a union. */
 final class Branches {
@@ -39,15 +38,15 @@ final class Branches {
          * place in the union, which another branch may take.
          */
         List<String> ids() {
-            return structOf(shape)
-                    .map(struct -> Stream.concat(
-                                    struct.names().stream(),
-                                    Stream.of(label)
-                                            .filter(any -> struct.names().isEmpty()
-                                                    || struct.names().get(0).endsWith(label)))
-                            .map(name -> TYPE + " " + name)
-                            .toList())
-                    .orElse(List.of(label));
+            Optional<Shape.Struct> struct = structOf(shape);
+            if (struct.isEmpty()) {
+                return List.of(label);
+            }
+            List<String> names = new ArrayList<>(struct.get().names());
+            if (names.isEmpty() || names.get(0).endsWith(label)) {
+                names.add(label);
+            }
+            return names.stream().map(name -> TYPE + " " + name).toList();
         }
     }
 

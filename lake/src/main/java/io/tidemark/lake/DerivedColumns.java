@@ -194,9 +194,12 @@ final class DerivedColumns {
         Map<String, Column> added = new LinkedHashMap<>();
         Optional<String> note = Optional.empty();
         for (Map.Entry<String, Shape.Field> field : fields.entrySet()) {
-            if (!homes.containsKey(field.getKey()) && takeRoom(1)) {
+            if (homes.containsKey(field.getKey())) {
+                continue;
+            }
+            if (takeRoom(1)) {
                 added.put(field.getKey(), struct.addHome(++lastId, field.getKey(), field.getValue()));
-            } else if (!homes.containsKey(field.getKey()) && note.isEmpty()) {
+            } else if (note.isEmpty()) {
                 note = Optional.of(struct.pathOf(field.getKey()) + NO_ROOM);
             }
         }
@@ -398,28 +401,31 @@ final class DerivedColumns {
     }
 
     private Optional<Way> intoNested(Column column, Shape.Nested shape, int depth) {
-        if (column.type instanceof Types.StructType struct
-                && shape instanceof Shape.Struct given
-                && !tags.has(column.path, UNION_STRUCT)) {
-            StructColumns fields = new StructColumns(column.path, struct, tags);
-            Route content = ofFields(fields, given.fields().get(), depth);
-            column.type = fields.toType();
-            return Optional.of(new Way(new Route.ToStruct(column.cell(), content), true));
-        }
-        if (column.type instanceof Types.ListType list && shape instanceof Shape.ListOf given) {
-            Column element = elementOf(column);
-            Optional<Way> way = into(element, given.element().get(), depth);
-            column.type = Types.ListType.ofOptional(list.elementId(), element.type);
-            return way.map(each -> new Way(new Route.ToList(column.cell(), each.route()), each.holdsAll()));
-        }
-        if (isMapOfStrings(column.type) && shape instanceof Shape.MapOf given) {
-            Types.MapType map = column.type.asMapType();
-            Column value = elementOf(column);
-            Optional<Way> way = into(value, given.value().get(), depth);
-            column.type = Types.MapType.ofOptional(map.keyId(), map.valueId(), map.keyType(), value.type);
-            return way.map(each -> new Way(new Route.ToMap(column.cell(), each.route()), each.holdsAll()));
-        }
-        return Optional.empty();
+        return switch (shape) {
+            case Shape.Struct given
+            when column.type instanceof Types.StructType struct && !tags.has(column.path, UNION_STRUCT) -> {
+                StructColumns fields = new StructColumns(column.path, struct, tags);
+                Route content = ofFields(fields, given.fields().get(), depth);
+                column.type = fields.toType();
+                yield Optional.of(new Way(new Route.ToStruct(column.cell(), content), true));
+            }
+            case Shape.ListOf given
+            when column.type instanceof Types.ListType list -> {
+                Column element = elementOf(column);
+                Optional<Way> way = into(element, given.element().get(), depth);
+                column.type = Types.ListType.ofOptional(list.elementId(), element.type);
+                yield way.map(each -> new Way(new Route.ToList(column.cell(), each.route()), each.holdsAll()));
+            }
+            case Shape.MapOf given
+            when isMapOfStrings(column.type) -> {
+                Types.MapType map = column.type.asMapType();
+                Column value = elementOf(column);
+                Optional<Way> way = into(value, given.value().get(), depth);
+                column.type = Types.MapType.ofOptional(map.keyId(), map.valueId(), map.keyType(), value.type);
+                yield way.map(each -> new Way(new Route.ToMap(column.cell(), each.route()), each.holdsAll()));
+            }
+            default -> Optional.empty();
+        };
     }
 
     /** An element has nothing beside it. So it is a struct of the branches, or the whole list may need another column. */
@@ -499,17 +505,14 @@ final class DerivedColumns {
     /** Returns the type of a new column. Its structs are empty, and the first call of {@link #into} fills them. */
     private Type newType(String path, Shape given, int depth) {
         Shape shape = Branches.rawOf(given);
-        Optional<Type> type;
-        if (shape instanceof Shape.Nested nested) {
-            type = depth >= MAX_DEPTH || around.stream().anyMatch(nested::repeats)
-                    ? Optional.empty()
-                    : inside(nested, () -> newNested(path, nested, depth + 1));
-        } else if (shape instanceof Shape.Choice choice) {
-            type = newElement(path, choice, depth);
-        } else {
-            type = Optional.of(
-                    DerivedValues.typeOf(shape instanceof Shape.Converted converted ? converted.result() : shape));
-        }
+        Optional<Type> type = switch (shape) {
+            case Shape.Nested nested
+            when depth >= MAX_DEPTH || around.stream().anyMatch(nested::repeats) -> Optional.empty();
+            case Shape.Nested nested -> inside(nested, () -> newNested(path, nested, depth + 1));
+            case Shape.Choice choice -> newElement(path, choice, depth);
+            case Shape.Converted converted -> Optional.of(DerivedValues.typeOf(converted.result()));
+            default -> Optional.of(DerivedValues.typeOf(shape));
+        };
         if (type.isEmpty() || type.get() instanceof Types.StringType) {
             textOf(path, shape);
         }
@@ -517,20 +520,36 @@ final class DerivedColumns {
     }
 
     private Optional<Type> newNested(String path, Shape.Nested shape, int depth) {
-        if (shape instanceof Shape.ListOf list && takeRoom(1)) {
-            return Optional.of(Types.ListType.ofOptional(
-                    ++lastId, newType(path + "[]", list.element().get(), depth)));
+        return switch (shape) {
+            case Shape.ListOf list -> newList(path, list, depth);
+            case Shape.MapOf map -> newMap(path, map, depth);
+            case Shape.Struct struct -> {
+                int size = struct.fields().get().size();
+                yield size == 0 || size > fieldsLeft ? Optional.empty() : Optional.of(Types.StructType.of());
+            }
+        };
+    }
+
+    private Optional<Type> newList(String path, Shape.ListOf list, int depth) {
+        if (!takeRoom(1)) {
+            return Optional.empty();
         }
-        if (shape instanceof Shape.MapOf map && takeRoom(2)) {
-            int keyId = ++lastId;
-            return Optional.of(Types.MapType.ofOptional(
-                    keyId,
-                    ++lastId,
-                    Types.StringType.get(),
-                    newType(path + "[]", map.value().get(), depth)));
+        int elementId = ++lastId;
+        return Optional.of(Types.ListType.ofOptional(
+                elementId, newType(path + "[]", list.element().get(), depth)));
+    }
+
+    private Optional<Type> newMap(String path, Shape.MapOf map, int depth) {
+        if (!takeRoom(2)) {
+            return Optional.empty();
         }
-        int size = shape instanceof Shape.Struct struct ? struct.fields().get().size() : 0;
-        return size == 0 || size > fieldsLeft ? Optional.empty() : Optional.of(Types.StructType.of());
+        int keyId = ++lastId;
+        int valueId = ++lastId;
+        return Optional.of(Types.MapType.ofOptional(
+                keyId,
+                valueId,
+                Types.StringType.get(),
+                newType(path + "[]", map.value().get(), depth)));
     }
 
     private Optional<Type> newElement(String path, Shape.Choice choice, int depth) {
@@ -551,9 +570,11 @@ final class DerivedColumns {
     }
 
     private boolean takeRoom(int fields) {
-        boolean hasRoom = fieldsLeft >= fields;
-        fieldsLeft -= hasRoom ? fields : 0;
-        return hasRoom;
+        if (fieldsLeft < fields) {
+            return false;
+        }
+        fieldsLeft -= fields;
+        return true;
     }
 
     private <T> T inside(Shape.Nested shape, Supplier<T> build) {

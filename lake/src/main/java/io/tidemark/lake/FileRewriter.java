@@ -68,7 +68,8 @@ final class FileRewriter {
                 try (CloseableIterable<StructLike> rows = table.read(file, schema)) {
                     for (StructLike row : rows) {
                         change.apply(row).ifPresent(written::write);
-                        if (++read % ROWS_PER_TIME_CHECK == 0 && !hasTime.getAsBoolean()) {
+                        read++;
+                        if (read % ROWS_PER_TIME_CHECK == 0 && !hasTime.getAsBoolean()) {
                             return Optional.empty();
                         }
                     }

@@ -474,7 +474,10 @@ final class IcebergTable {
     static List<DataFile> filesOf(
             TableMetadata metadata, @Nullable Snapshot snapshot, FileIO files, UnaryOperator<DataFile> copy) {
         List<DataFile> live = new ArrayList<>();
-        for (ManifestFile manifest : snapshot == null ? List.<ManifestFile>of() : snapshot.dataManifests(files)) {
+        if (snapshot == null) {
+            return live;
+        }
+        for (ManifestFile manifest : snapshot.dataManifests(files)) {
             try (ManifestReader<DataFile> reader = ManifestFiles.read(manifest, files, metadata.specsById())) {
                 reader.forEach(file -> live.add(copy.apply(file)));
             } catch (IOException e) {

@@ -101,12 +101,10 @@ final class LogCopier {
                 .toList();
         List<PartitionOffsets> offsets = new ArrayList<>();
         for (ResultOrError<PartitionOffsetsAndSize> status : reader.status(partitions)) {
-            if (status instanceof ResultOrError.Failure<PartitionOffsetsAndSize> failure) {
-                throw unreadable(offsets.size(), failure.details());
+            switch (status) {
+                case ResultOrError.Success(var found) -> offsets.add(found.offsets());
+                case ResultOrError.Failure(var details) -> throw unreadable(offsets.size(), details);
             }
-            offsets.add(((ResultOrError.Success<PartitionOffsetsAndSize>) status)
-                    .value()
-                    .offsets());
         }
         return offsets;
     }
@@ -214,7 +212,8 @@ final class LogCopier {
                 if (record.offset() < from || hasExpired(record)) {
                     return true;
                 }
-                if (++records % RECORDS_PER_TIME_CHECK == 0 && !hasTime.getAsBoolean()) {
+                records++;
+                if (records % RECORDS_PER_TIME_CHECK == 0 && !hasTime.getAsBoolean()) {
                     unwritten.set(record.offset());
                     return false;
                 }
@@ -243,9 +242,9 @@ final class LogCopier {
         long count = 0;
         for (StoredBatch batch : batches) {
             if (batch.baseOffset() < to) {
-                count += batch.baseOffset() < first
-                        ? 0
-                        : dropped.keptBetween(checked, batch.lastOffset() + 1) - batch.recordCount();
+                if (batch.baseOffset() >= first) {
+                    count += dropped.keptBetween(checked, batch.lastOffset() + 1) - batch.recordCount();
+                }
                 checked = Math.max(checked, batch.lastOffset() + 1);
             }
         }

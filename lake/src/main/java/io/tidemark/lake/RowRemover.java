@@ -32,13 +32,14 @@ import org.apache.iceberg.io.CloseableIterable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the {@link RowRemoval}s of a table.
+ * Removes rows from an Iceberg table, as its {@link RowRemoval} requests demand.
  *
- * <p>A request reads the data files in the order of their commits, so each copied or merged file comes after its cursor. It is
- * done when it has read all files, and the copy has passed its ends. It is deleted when no older snapshot is left, because until
- * then a rollback can bring its rows back.
+ * <p>A request processes the data files in commit order, and stores its progress in a cursor. A file that is added
+ * later, by the copy from the topic or by a file merge, therefore always comes after the cursor. The request is done
+ * when it has processed all files, and the copy from the topic has passed the request's end offsets. It is deleted only
+ * when all older snapshots have expired, because until then a rollback of the table can bring the rows back.
  *
- * @param hasTopic whether the topic exists, so that more rows can come
+ * @param hasTopic whether the topic still exists, so that more rows can arrive
  */
 record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergTable table) {
     private static final List<String> COLUMNS = List.of("kafka_partition", "kafka_offset", "kafka_key");
@@ -46,7 +47,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
     private static final String FOREIGN_FILES =
             "Another program has added delete files, partitions or another format. Let it rewrite the files.";
 
-    /** Returns why the table would keep rows that a request removes. */
+    /** Returns the reason why removed rows would survive in this table, or empty if there is none. */
     static Optional<String> obstacleIn(IcebergTable table) {
         TableMetadata metadata = table.metadata();
         boolean isForeign = metadata.currentSnapshot() != null
@@ -65,12 +66,19 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
                 .findFirst();
     }
 
-    /** Makes at most one commit. Returns whether work is left. */
+    /** Works on the requests, with at most one commit. Returns whether work is left. */
     boolean runOnce() {
         TableMetadata metadata = table.metadata();
         List<RowRemoval> all = new ArrayList<>(run.tables().removals(stored));
-        all.replaceAll(request -> wasRolledBack(metadata, request) ? save(request.at("", 0)) : request);
-        if (advance(metadata, all.stream().filter(request -> !request.isDone()).toList())) {
+        all.replaceAll(request -> {
+            if (wasRolledBack(metadata, request)) {
+                return save(request.at("", 0));
+            }
+            return request;
+        });
+        boolean hasAdvanced = advance(
+                metadata, all.stream().filter(request -> !request.isDone()).toList());
+        if (hasAdvanced) {
             return true;
         }
         for (RowRemoval request : all) {
@@ -94,13 +102,16 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
     }
 
     /**
-     * What one pass over some data files has changed. It is not committed yet.
+     * The uncommitted changes of one pass over some data files.
      *
      * @param cursor the position of the last file that it has read
      */
     private record Pass(List<DataFile> removed, List<DataFile> written, String cursor) {}
 
-    /** Moves the requests that are furthest, so that new ones cannot hold them up. Returns false if none can move. */
+    /**
+     * Advances the requests whose cursor is furthest ahead, so that a stream of new requests cannot starve them.
+     * Returns false if no request can advance.
+     */
     private boolean advance(TableMetadata metadata, List<RowRemoval> open) {
         if (open.isEmpty()) {
             return false;
@@ -128,16 +139,19 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         return true;
     }
 
-    /** Returns whether the table will get no more rows that a request removes. */
+    /** Returns whether all rows that the request removes have already been copied to the table. */
     private boolean hasAllRows(CopyPosition position, RowRemoval request) {
-        // A request without a key is for the gap of a restore, which has no records to copy.
+        // A request without a key removes the rows in the offset gap of a restore. A gap has no records left to copy.
         return !hasTopic
                 || request.keyHash().isEmpty()
                 || IntStream.range(0, request.ends().size())
                         .allMatch(i -> position.nextOffset(i) >= request.ends().get(i));
     }
 
-    /** Writes the files again that have rows of these requests, until the bytes of a commit or the time are used up. */
+    /**
+     * Rewrites each file that contains rows to remove, without those rows. Stops when the byte limit of a commit is
+     * reached, or the time is over.
+     */
     private Pass rewrite(TableMetadata metadata, Collection<DataFile> files, String last, List<RowRemoval> requests) {
         Schema schema = metadata.schema();
         Schema searched = searchedColumns(schema, requests);
@@ -164,7 +178,10 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         return new Pass(removed, written, last);
     }
 
-    /** Headers can be most of a file, so they are read only if a request has an origin. */
+    /**
+     * Returns the columns that are needed to find the rows. Headers can make up most of a file, so they are included
+     * only if a request depends on the source topic of dead letters.
+     */
     private static Schema searchedColumns(Schema schema, List<RowRemoval> requests) {
         List<String> columns = new ArrayList<>(COLUMNS);
         if (requests.stream().anyMatch(request -> request.onlyFrom().isPresent())) {
@@ -173,9 +190,10 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         return schema.select(columns);
     }
 
-    /** Returns the sequence number of the first snapshot without the rows that the pass has removed. */
+    /** Commits the pass, and returns the sequence number of the first snapshot without the removed rows. */
     private long commit(TableMetadata metadata, Pass pass, boolean isAtEnd) {
-        // An older snapshot can have the rows even if no file has them now. The commit lets such snapshots expire.
+        // Commit at the end even if no file has changed. An older snapshot can still contain the rows, and the commit
+        // lets it expire.
         if (metadata.currentSnapshot() != null && (isAtEnd || !pass.removed().isEmpty())) {
             table.expire(metadata.currentSnapshot().snapshotId(), pass.removed(), pass.written());
         }
@@ -213,7 +231,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         };
     }
 
-    /** Returns each {@link RowRemoval#keyHash} by which a request can name a row with this key. */
+    /** Returns all values of {@link RowRemoval#keyHash} that match a row with this key. */
     private Stream<Bytes> hashesOf(@Nullable ByteBuffer key, boolean withSalted) {
         if (key == null) {
             return Stream.of(Bytes.EMPTY);

@@ -85,22 +85,28 @@ final class TimeColumns {
 
     /** Returns the value with a text for each time whose column is a string. Changes structs in place. */
     static @Nullable Object spell(Type type, @Nullable Object value) {
-        if (value instanceof StructLike struct) {
-            for (int i = 0; i < struct.size(); i++) {
-                struct.set(i, spell(type.asStructType().fields().get(i).type(), struct.get(i, Object.class)));
+        return switch (value) {
+            case StructLike struct -> {
+                for (int i = 0; i < struct.size(); i++) {
+                    struct.set(i, spell(type.asStructType().fields().get(i).type(), struct.get(i, Object.class)));
+                }
+                yield struct;
             }
-        } else if (value instanceof List<?> list) {
-            return list.stream()
-                    .map(element -> spell(type.asListType().elementType(), element))
-                    .toList();
-        } else if (value instanceof Map<?, ?> map) {
-            Map<Object, @Nullable Object> spelled = new LinkedHashMap<>();
-            map.forEach((key, entry) -> spelled.put(key, spell(type.asMapType().valueType(), entry)));
-            return spelled;
-        } else if (value instanceof Long micros && type instanceof Types.StringType) {
-            return DateTimeFormatter.ISO_LOCAL_TIME.format(DateTimeUtil.timeFromMicros(micros));
-        }
-        return value;
+            case List<?> list ->
+                list.stream()
+                        .map(element -> spell(type.asListType().elementType(), element))
+                        .toList();
+            case Map<?, ?> map -> {
+                Map<Object, @Nullable Object> spelled = new LinkedHashMap<>();
+                map.forEach(
+                        (key, entry) -> spelled.put(key, spell(type.asMapType().valueType(), entry)));
+                yield spelled;
+            }
+            case Long micros
+            when type instanceof Types.StringType ->
+                DateTimeFormatter.ISO_LOCAL_TIME.format(DateTimeUtil.timeFromMicros(micros));
+            case null, default -> value;
+        };
     }
 
     /** Applies a change to each column without a struct in it, at any depth. It gets the path that the tags have. */
