@@ -64,7 +64,7 @@ public sealed interface BatchReference {
         }
     }
 
-    /** The reference of layout 2 to one batch. */
+    /** A reference to one batch, in the format of layout 2. */
     record SingleBatch(
             ObjectId object,
             boolean transactional,
@@ -87,8 +87,8 @@ public sealed interface BatchReference {
     }
 
     /**
-     * The reference of layout 3 to a run: one or more batches that follow each other both in their object and in the
-     * log. They can come from different producers. A run never contains a transaction marker.
+     * A reference to a run, in the format of layout 3. A run is one or more batches that are adjacent both in their
+     * object and in the log. They can come from different producers. A run never contains a transaction marker.
      *
      * @param minTimestampMs the smallest record timestamp; a negative one counts as -1
      */
@@ -212,7 +212,7 @@ public sealed interface BatchReference {
         return count;
     }
 
-    /** Returns the version that an item needs to hold these references. */
+    /** Returns the format version that an item needs in order to hold these references. */
     static long layoutOf(List<? extends BatchReference> references) {
         return references.stream().anyMatch(Run.class::isInstance)
                 ? ItemFormatVersion.NEWEST
@@ -229,15 +229,17 @@ public sealed interface BatchReference {
         return unpackUntil(packed, maxTimestampMs -> false);
     }
 
-    /** Decodes references, and ends after one whose largest timestamp is enough. */
+    /** Decodes references, and stops after the first one whose largest timestamp satisfies {@code isEnough}. */
     static List<BatchReference> unpackUntil(Bytes packed, LongPredicate isEnough) {
         ByteBuffer buffer = packed.asByteBuffer();
         List<BatchReference> references = new ArrayList<>();
         try {
-            for (boolean isOver = false; !isOver && buffer.hasRemaining(); ) {
+            while (buffer.hasRemaining()) {
                 BatchReference next = unpackNext(buffer);
                 references.add(next);
-                isOver = isEnough.test(next.maxTimestampMs());
+                if (isEnough.test(next.maxTimestampMs())) {
+                    break;
+                }
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new UnreadableItemException("a damaged batch reference: " + packed);
@@ -246,18 +248,20 @@ public sealed interface BatchReference {
     }
 
     private static void pack(BatchReference reference, ByteBuffer buffer) {
-        if (reference instanceof InObject batch) {
-            buffer.put(batch.object().bytes().asByteBuffer()).put((byte) kind(batch));
-            Varints.putUnsigned(buffer, batch.position());
-        } else {
-            Marker marker = (Marker) reference;
-            int abort = marker.result() == TransactionResult.ABORT ? 1 : 0;
-            int logAppendTime = marker.timestampType() == TimestampType.LOG_APPEND_TIME ? 2 : 0;
-            buffer.putShort((short) (marker.timeMs() >>> 32)).putInt((int) marker.timeMs());
-            buffer.putLong(marker.producer().producerId())
-                    .putShort(marker.producer().epoch());
-            buffer.put((byte) (2 + abort + logAppendTime));
-            Varints.putUnsigned(buffer, 0);
+        switch (reference) {
+            case InObject batch -> {
+                buffer.put(batch.object().bytes().asByteBuffer()).put((byte) kind(batch));
+                Varints.putUnsigned(buffer, batch.position());
+            }
+            case Marker marker -> {
+                int abort = marker.result() == TransactionResult.ABORT ? 1 : 0;
+                int logAppendTime = marker.timestampType() == TimestampType.LOG_APPEND_TIME ? 2 : 0;
+                buffer.putShort((short) (marker.timeMs() >>> 32)).putInt((int) marker.timeMs());
+                buffer.putLong(marker.producer().producerId())
+                        .putShort(marker.producer().epoch());
+                buffer.put((byte) (2 + abort + logAppendTime));
+                Varints.putUnsigned(buffer, 0);
+            }
         }
         Varints.putUnsigned(buffer, reference.sizeBytes());
         Varints.putUnsigned(buffer, reference.lastOffsetDelta());

@@ -46,7 +46,12 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
         }
     }
 
-    /** Returns the page with a filter for the hashes of each reference. They use what is left of its last write unit. */
+    /**
+     * Returns this page with a key filter for each reference. The filters are sized to fit into the unused part of the
+     * item's last DynamoDB write unit, so that they cost nothing extra.
+     *
+     * @param hashes for each reference, the key hashes of its records
+     */
     public BatchReferencePage withKeys(PartitionId partition, List<Set<Long>> hashes) {
         int roomBytes =
                 Math.floorMod(-ItemSize.bytes(key(partition, baseOffset), encode()), WRITE_UNIT_BYTES) - KEYS.length();

@@ -156,10 +156,8 @@ public record ErasureOrders(long revision, List<Order> orders, long ranMs, long 
             ItemCondition unchanged = old.revision == 0
                     ? ItemCondition.absent(REVISION)
                     : ItemCondition.equal(REVISION, ItemValue.of(old.revision));
-            return items.put(key(partition), next.encode(), List.of(unchanged))
-                            instanceof ConditionalWriteResult.Applied
-                    ? Optional.of(next)
-                    : Optional.empty();
+            ConditionalWriteResult<Item> result = items.put(key(partition), next.encode(), List.of(unchanged));
+            return result instanceof ConditionalWriteResult.Applied ? Optional.of(next) : Optional.empty();
         });
     }
 

@@ -52,7 +52,9 @@ public record KeyFileList(String topic, long merged, List<KeyFile> files, Option
     public long firstUnlisted(long from, DroppedOffsets dropped) {
         long next = dropped.firstKept(from);
         for (KeyFile file : files) {
-            next = file.from() <= next ? dropped.firstKept(Math.max(next, file.end())) : next;
+            if (file.from() <= next) {
+                next = dropped.firstKept(Math.max(next, file.end()));
+            }
         }
         return next;
     }
@@ -70,7 +72,8 @@ public record KeyFileList(String topic, long merged, List<KeyFile> files, Option
         Item item = encode();
         ItemCondition unchanged =
                 stored.map(old -> ItemCondition.equal(FILES, old)).orElse(ItemCondition.absent(FILES));
-        return items.put(key(partition), item, List.of(unchanged)) instanceof ConditionalWriteResult.Applied
+        ConditionalWriteResult<Item> result = items.put(key(partition), item, List.of(unchanged));
+        return result instanceof ConditionalWriteResult.Applied
                 ? Optional.of(decode(Optional.of(item)))
                 : Optional.empty();
     }

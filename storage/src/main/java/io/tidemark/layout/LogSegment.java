@@ -23,8 +23,8 @@ import java.util.OptionalInt;
  * <p>The object key is {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log}. The metadata is in an item
  * with the sort key {@code S#<begin offset>}.
  *
- * <p>The object of a compressed segment has that file as zstd {@link Frames}, and its key ends in {@code .log.zst}. All
- * sizes and positions count the plain bytes of the file, unless their name has "stored".
+ * <p>The object of a compressed segment contains that file as zstd {@link Frames}, and its key ends in
+ * {@code .log.zst}. All sizes and positions refer to the uncompressed file, unless their name contains "stored".
  *
  * <p>Compaction, joins and trims write a new object, and then point the item to it; see {@link SwapItem}.
  *
@@ -76,7 +76,7 @@ public record LogSegment(
      * A group of consecutive batches in a segment object. Readers read a whole block at once.
      *
      * @param baseOffset the base offset of the first batch
-     * @param position where the block begins in the plain segment, in bytes
+     * @param position where the block begins in the uncompressed segment, in bytes
      * @param maxTimestampMs the largest timestamp in the block, also of markers; -1 if no record has a timestamp
      * @param records describes the records, without the markers; empty in layout 2
      * @param storedBytes the size of the block's frames; empty if the segment is not compressed
@@ -120,10 +120,11 @@ public record LogSegment(
     }
 
     /**
-     * What swaps have done to a segment.
+     * What a segment remembers about the swaps that have produced it.
      *
-     * @param fromOffset the records below it were erased
-     * @param oldestMs the smallest {@link #retentionTimeMs} of the segments that were joined; without a join, the largest number
+     * @param fromOffset the records below this offset have been removed from the object
+     * @param oldestMs the smallest {@link #retentionTimeMs} of the segments that were joined into this one;
+     *     {@code Long.MAX_VALUE} if there was no join
      */
     public record Swapped(long fromOffset, long oldestMs) {}
 
@@ -155,7 +156,10 @@ public record LogSegment(
         }
     }
 
-    /** Returns an item without any offset, which a merge stores before its segment. Readers pass over it. */
+    /**
+     * Returns a placeholder that contains no offsets. A merge stores it to reserve the item's key before it stores the
+     * real segment. Readers skip it.
+     */
     public static LogSegment reservation(long beginOffset, ObjectId id) {
         return new LogSegment(
                 beginOffset,
@@ -175,7 +179,7 @@ public record LogSegment(
         return new LogSegment(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, blocks, Optional.of(newer));
     }
 
-    /** Returns what a segment takes over that replaces only this one. */
+    /** Returns the swap history that a new segment inherits when it replaces only this one. */
     public Swapped history() {
         return swapped.orElse(new Swapped(beginOffset, Long.MAX_VALUE));
     }
@@ -185,7 +189,10 @@ public record LogSegment(
         return swapped.map(Swapped::fromOffset).orElse(beginOffset);
     }
 
-    /** Returns the time by which retention would judge the oldest part of this segment. */
+    /**
+     * Returns the time that retention would use for the oldest part of this segment, if that had not been joined with
+     * newer parts.
+     */
     public long oldestMs() {
         return Math.min(retentionTimeMs(), swapped.map(Swapped::oldestMs).orElse(Long.MAX_VALUE));
     }
@@ -195,7 +202,9 @@ public record LogSegment(
         return !blocks.isEmpty() && Math.max(fromOffset(), firstOffset()) < offset;
     }
 
-    /** Returns whether the other item lies inside this joined segment, and so is no part of the log. */
+    /**
+     * Returns whether the other segment was joined into this one. Its item is then a leftover, and not part of the log.
+     */
     public boolean covers(LogSegment other) {
         return swapped.isPresent() && beginOffset < other.beginOffset && other.beginOffset <= lastOffset;
     }
@@ -265,7 +274,9 @@ public record LogSegment(
         return sum;
     }
 
-    /** Returns the frames of each block, in the order of the blocks; empty for each block of a plain segment. */
+    /**
+     * Returns the frames of each block, in the order of the blocks; empty for each block of an uncompressed segment.
+     */
     public List<Optional<Frames>> framesOfBlocks() {
         if (compression() == SegmentCompression.NONE) {
             return Collections.nCopies(blocks.size(), Optional.empty());
@@ -367,7 +378,10 @@ public record LogSegment(
         }
     }
 
-    /** Both merges and swaps write compressed segments, so their version does not tell. */
+    /**
+     * Returns whether a swap wrote the item. The format version does not show this for a compressed segment, because
+     * merges and swaps both write those.
+     */
     private static boolean isSwapped(AttributeReader attributes) {
         if (attributes.version() == ItemFormatVersion.COMPRESSED_SEGMENT) {
             return attributes.item().attribute(FROM).isPresent();
@@ -377,9 +391,9 @@ public record LogSegment(
 
     /**
      * Encodes the blocks. Stores the offset, position and timestamp of each block as differences from the previous
-     * block, which need fewer bytes. In layout 3, the number of records follows. If it is not 0, two differences follow:
-     * from the block's largest timestamp down to that of its records, and from there down to their smallest. In version 6,
-     * the stored size of the block comes last.
+     * block, which need fewer bytes. In layout 3, the number of records follows. If it is not 0, two differences
+     * follow: from the block's largest timestamp down to that of its records, and from there down to their smallest. In
+     * version 6, the stored size of the block comes last.
      */
     private Bytes packBlocks() {
         ByteBuffer buffer = ByteBuffer.allocate(blocks.size() * BLOCK_PACKED_SIZE_BYTES);

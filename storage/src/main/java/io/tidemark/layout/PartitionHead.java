@@ -24,10 +24,10 @@ import java.util.stream.Stream;
  *     the offset where the pages end ({@link Offsets#sealed}).
  * @param fencing values that an append checks, so that a stale append cannot commit
  * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
- * @param savedBytes how much of that size the compression of segments has saved. Merges add to it, and retention
- *     corrects it together with the size. It is not stored while it is 0.
+ * @param savedBytes how many of those bytes the compression of segments has saved. Merges add to this number, and
+ *     retention corrects it together with the size. It is not stored while it is 0.
  * @param producers the state of each idempotent producer, by producer id
- * @param layout the format version of the head. It is 3 from the partition's first {@link BatchReference.Run} on.
+ * @param layout the format version of the head. It becomes 3 when the first {@link BatchReference.Run} is appended.
  */
 public record PartitionHead(
         Offsets offsets,
@@ -71,7 +71,10 @@ public record PartitionHead(
 
     public static final ItemValue SUBSCRIBED = ItemValue.of("1");
 
-    /** The value of {@code cleaned} that only says that the segments may have gaps, although nothing was compacted. */
+    /**
+     * A special value of {@code cleaned}. It says that the segments may have offset gaps, although nothing was
+     * compacted.
+     */
     public static final long CLEANED_FOR_GAPS = 1;
 
     private static final String SORT_KEY = "H";
@@ -84,9 +87,10 @@ public record PartitionHead(
      * @param sealed the offset at which the pages end and the tail begins
      * @param merged the offset at which the segments end and the pages begin
      * @param cleaned the offset below which all segments are compacted
-     * @param erased all {@link ErasureOrders} that the partition has ever had lie below this offset. A head without any does
-     *     not store it.
-     * @param dropped is stored as one list with the bounds of all ranges, unless there is none
+     * @param erased an upper bound (exclusive) for the offsets of all erasure requests ({@link ErasureOrders}) that the
+     *     partition has ever had. It is not stored until the first request.
+     * @param dropped the offset gaps that restores have left. They are stored as one list with the start and end of
+     *     each gap, which is omitted if there are no gaps.
      */
     public record Offsets(
             long low, long high, long sealed, long merged, long cleaned, long erased, DroppedOffsets dropped) {
@@ -155,7 +159,9 @@ public record PartitionHead(
         return empty(objectCutoffMs, 0);
     }
 
-    /** Works like {@link #empty(long)}, but the offsets below {@code start} are dropped. */
+    /**
+     * Works like {@link #empty(long)}, but the log begins at {@code start}. All lower offsets are recorded as a gap.
+     */
     public static PartitionHead empty(long objectCutoffMs, long start) {
         return new PartitionHead(
                 new Offsets(
@@ -186,7 +192,7 @@ public record PartitionHead(
     /**
      * Makes an update append these references to the tail. If one of them is a run, the update also sets the version of
      * the head to 3. A process that cannot read runs then fails the condition of its own append. Otherwise it would
-     * append, fail to decode the reply, and make its client send the batch again.
+     * append, fail to decode the response, and make its client send the batch again.
      */
     public static ItemUpdate.Builder appendToTail(
             ItemUpdate.Builder update, List<? extends BatchReference> references) {
@@ -207,7 +213,10 @@ public record PartitionHead(
                 .build();
     }
 
-    /** Returns the update that commits an empty segment up to {@code end}, if nothing has been appended or merged meanwhile. */
+    /**
+     * Returns the update that commits an empty segment, which turns the offsets from the high watermark up to
+     * {@code end} into a gap. The update fails if anything has been appended or merged since this head was read.
+     */
     public ItemUpdate dropUpTo(long end) {
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
@@ -239,7 +248,7 @@ public record PartitionHead(
         return OpenTransactions.abortingPath(transaction);
     }
 
-    /** Returns how much space the batches of {@link #sizeBytes} take in the store. */
+    /** Returns the size of all batches in the store, which is {@link #sizeBytes} minus what compression has saved. */
     public long storedBytes() {
         return Math.clamp(sizeBytes - savedBytes, 0, Math.max(0, sizeBytes));
     }

@@ -14,18 +14,22 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A request to remove rows from the Iceberg table of a topic. The item lies beside the {@link TableItem}s, outside their range.
- * Its sort key follows from the rows, so a repeated or late request replaces no other.
+ * A request to remove rows from the Iceberg table of a topic. Its item has the same partition key as the
+ * {@link TableItem}s, but a sort key outside their range. The sort key is derived from the rows to remove, so a
+ * repeated or delayed request never overwrites a different one.
  *
- * @param keyHash the SHA-256 of the key whose rows go. If it has no bytes, the rows of all keys go.
- * @param isSalted whether that hash is {@linkplain ErasureRecord#salted salted}, because a restore has made the
- *     request. Release 0.12.0 would match no row, so the sort key of such a request is outside its range.
- * @param origin the topic whose dead letters go. Without it, or with an empty name, all rows go. A row that is no letter
- *     comes from the table's own topic.
- * @param from the first offset that goes
- * @param ends for each partition, the first offset that stays. An empty list means all offsets of all partitions.
- * @param cursor the data files up to this place have none of the rows; empty before the first file
- * @param snapshot the sequence number of the snapshot for which the cursor holds
+ * @param keyHash the SHA-256 of the record key whose rows are removed. If it is empty, the rows of all keys are
+ *     removed.
+ * @param isSalted whether the hash is {@linkplain ErasureRecord#salted salted}, which is the case if a restore has
+ *     created the request. Release 0.12.0 would match no row with such a hash, so these requests have sort keys outside
+ *     the range that it reads.
+ * @param origin restricts the request to dead letters that came from this topic. A row that is not a dead letter counts
+ *     as coming from the table's own topic. If the origin is absent or an empty string, there is no restriction.
+ * @param from the first offset to remove
+ * @param ends for each partition, the end (exclusive) of the offsets to remove. An empty list means all offsets of all
+ *     partitions.
+ * @param cursor the position up to which the data files contain none of the rows; empty before the first file
+ * @param snapshot the sequence number of the snapshot for which the cursor is valid
  */
 public record RowRemoval(
         TopicId topic,
@@ -36,15 +40,18 @@ public record RowRemoval(
         List<Long> ends,
         String cursor,
         long snapshot) {
-    /** The cursor of a request that has read all files with its offsets. It sorts after each place. */
+    /**
+     * The cursor of a request that has processed all files that can contain its offsets. It sorts after every file
+     * position.
+     */
     public static final String DONE = "~";
 
-    /** Returns the request for the rows of one partition from {@code from} to before {@code end}. */
+    /** Returns a request for the rows of one partition with offsets in {@code [from, end)}. */
     public static RowRemoval of(PartitionId id, Bytes keyHash, long from, long end) {
         return new RowRemoval(id.topic(), keyHash, false, Optional.empty(), from, endsOf(id.partition(), end), "", 0);
     }
 
-    /** Returns the ends of a request that removes rows of only one partition. */
+    /** Returns the {@link #ends} for a request that removes rows of only one partition. */
     public static List<Long> endsOf(int partition, long end) {
         return IntStream.rangeClosed(0, partition)
                 .mapToObj(each -> each == partition ? end : 0)
@@ -55,7 +62,7 @@ public record RowRemoval(
         return ends.isEmpty() || (partition < ends.size() && offset >= from && offset < ends.get(partition));
     }
 
-    /** Returns the only topic whose rows go, or empty if the origin of a row does not matter. */
+    /** Returns the source topic to which the request is restricted, or empty if the origin of a row does not matter. */
     public Optional<String> onlyFrom() {
         return origin.filter(name -> !name.isEmpty());
     }

@@ -83,11 +83,13 @@ public final class StoreLayout {
     /** A store cannot join two conditions with "or", so an item that has appeared since it was read needs a second request. */
     private static void putUnlessRaised(
             ItemStore items, ItemKey key, Item item, AttributePath layout, boolean wasFound) {
-        if (wasFound
-                || items.put(key, item, List.of(ItemCondition.absent(layout)))
-                        instanceof ConditionalWriteResult.ConditionFailed) {
-            items.put(key, item, List.of(ItemCondition.atMost(layout, NEWEST - 1)));
+        if (!wasFound) {
+            ConditionalWriteResult<Item> created = items.put(key, item, List.of(ItemCondition.absent(layout)));
+            if (created instanceof ConditionalWriteResult.Applied) {
+                return;
+            }
         }
+        items.put(key, item, List.of(ItemCondition.atMost(layout, NEWEST - 1)));
     }
 
     public static ItemKey key() {

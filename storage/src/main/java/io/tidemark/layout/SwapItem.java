@@ -188,10 +188,9 @@ public record SwapItem(
     /** Stores this item with a new revision, and returns it. Returns empty if the stored one has changed since it was read. */
     public Optional<SwapItem> write(ItemStore items, PartitionId partition, RandomGenerator random) {
         SwapItem next = withRevision(random.nextLong(1, Long.MAX_VALUE));
-        return items.put(CompactionCursor.key(partition), next.encode(), List.of(unchangedCondition()))
-                        instanceof ConditionalWriteResult.Applied
-                ? Optional.of(next)
-                : Optional.empty();
+        ConditionalWriteResult<Item> result =
+                items.put(CompactionCursor.key(partition), next.encode(), List.of(unchangedCondition()));
+        return result instanceof ConditionalWriteResult.Applied ? Optional.of(next) : Optional.empty();
     }
 
     public ItemCondition unchangedCondition() {

@@ -34,9 +34,8 @@ public record SweepClaim(Instant until) {
             return Optional.empty();
         }
         ItemCondition asRead = other.map(end -> ItemCondition.equal(UNTIL, end)).orElse(ItemCondition.absent(UNTIL));
-        return items.put(KEY, claim.encode(), List.of(asRead)) instanceof ConditionalWriteResult.Applied
-                ? Optional.of(claim)
-                : Optional.empty();
+        ConditionalWriteResult<Item> result = items.put(KEY, claim.encode(), List.of(asRead));
+        return result instanceof ConditionalWriteResult.Applied ? Optional.of(claim) : Optional.empty();
     }
 
     public void release(ItemStore items) {

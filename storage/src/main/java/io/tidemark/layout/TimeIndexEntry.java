@@ -22,7 +22,8 @@ import java.util.function.LongPredicate;
  * <p>The timestamp of a stored record never changes, so this guarantee stays true. A delayed write of an old entry is
  * therefore harmless. A missing entry only makes searches slower.
  *
- * <p>An entry can also say where its batches are. A segment then has as many entries as these {@link Places} need.
+ * <p>An entry can also contain batch locations ({@link Places}), so that a lookup can read the right batch directly. A
+ * segment gets several entries if its batch locations do not fit into one.
  *
  * @param timestampMs the largest timestamp of the page, segment or spans that contain {@code offset}; 0 or above. A
  *     search for 501 uses the first entry whose {@code timestampMs} is at least 501.
@@ -40,14 +41,14 @@ public record TimeIndexEntry(
     private static final String PREVIOUS_MAX = "prev";
     private static final String FROM_OFFSET = "since";
 
-    /** Creates an entry without places. */
+    /** Creates an entry without batch locations. */
     public TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, long fromOffset) {
         this(timestampMs, offset, previousMaxMs, fromOffset, Optional.empty());
     }
 
     /**
-     * Returns the entry for a page or segment. Returns empty if it does not raise the largest timestamp. Only a page gets
-     * places here, because the item of a segment does not know its single batches.
+     * Returns the entry for a page or segment. Returns empty if it does not raise the largest timestamp. Only the entry
+     * of a page gets batch locations here, because a segment's item does not list individual batches.
      */
     public static Optional<TimeIndexEntry> of(SegmentOrPage part, long previousMaxMs, long fromOffset) {
         return part.firstOffsetAbove(previousMaxMs).map(offset -> {
@@ -59,7 +60,7 @@ public record TimeIndexEntry(
     }
 
     /**
-     * Returns the entries with places for a segment, lowest first.
+     * Returns the entries for a segment, with batch locations, in ascending order.
      *
      * @param spans the spans that raise the largest timestamp within the segment
      * @param previousMaxMs no batch from {@code fromOffset} up to the segment has a larger timestamp
@@ -154,14 +155,17 @@ public record TimeIndexEntry(
         return new TimeIndexEntry(timestampMs, offset, previousMaxMs, fromOffset);
     }
 
-    /** Returns whether this entry has places in the current object of the segment. */
+    /** Returns whether this entry has batch locations in the segment's current object. */
     public boolean hasPlacesIn(LogSegment segment) {
         return places.filter(known -> known instanceof Places.InSegment spans
                         && spans.object().equals(segment.object()))
                 .isPresent();
     }
 
-    /** Returns whether this entry can still help a search: it skips some of the log, or has a place in it. */
+    /**
+     * Returns whether this entry can still help a search: it skips part of the log, or locates a batch that is still in
+     * the log.
+     */
     public boolean isUsefulFrom(long logStartOffset) {
         return offset > logStartOffset
                 || places.filter(known -> lastOffsetOf(known) >= logStartOffset).isPresent();
@@ -187,7 +191,10 @@ public record TimeIndexEntry(
         return decode(key, item, maxTimestampMs -> false);
     }
 
-    /** Decodes an entry for a lookup. It lacks the places after the first one that reaches the time. */
+    /**
+     * Decodes an entry for a lookup. Omits the batch locations after the first one with a timestamp of at least
+     * {@code timestampMs}.
+     */
     public static TimeIndexEntry decodeUpTo(ItemKey key, Item item, long timestampMs) {
         return decode(key, item, maxTimestampMs -> maxTimestampMs >= timestampMs);
     }
