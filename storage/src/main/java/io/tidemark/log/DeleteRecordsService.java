@@ -104,15 +104,16 @@ public final class DeleteRecordsService {
                 return ResultOrError.of(low);
             }
             tails.scheduleMaintenance(topic.name(), partition);
-            ConditionalWriteResult<PartitionHead> outcome = heads.update(
-                    partition, LogStartUpdateBuilder.move(head, newLow).build());
-            if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
-                if (FullDisk.blocks(objects)) {
-                    tails.freeSpaceInNextRun(topic.name(), partition, applied.item());
+            switch (heads.update(
+                    partition, LogStartUpdateBuilder.move(head, newLow).build())) {
+                case ConditionalWriteResult.Applied(var moved) -> {
+                    if (FullDisk.blocks(objects)) {
+                        tails.freeSpaceInNextRun(topic.name(), partition, moved);
+                    }
+                    return ResultOrError.of(moved.offsets().low());
                 }
-                return ResultOrError.of(applied.item().offsets().low());
+                case ConditionalWriteResult.ConditionFailed(var stored) -> current = stored;
             }
-            current = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();
         }
         return ResultOrError.failure(
                 KafkaError.REQUEST_TIMED_OUT,

@@ -84,7 +84,8 @@ public final class EndOfRecordsFinder {
     private Optional<Long> inWindow(long from, long to) {
         Optional<Long> found = Optional.empty();
         for (long next = from; next < to; ) {
-            if (++fetches > MAX_FETCHES) {
+            fetches++;
+            if (fetches > MAX_FETCHES) {
                 return Optional.of(to);
             }
             FetchRequest request = new FetchRequest(

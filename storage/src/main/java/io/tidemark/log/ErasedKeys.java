@@ -17,7 +17,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Says which keys the unfinished erasures of a partition remove. Readers get their records until the pass. Thread-safe. */
+/**
+ * Finds the keys for which a partition has unfinished erasure requests. Their records can still be read until the
+ * erasure pass has run, so code that copies records elsewhere must check for them. Thread-safe.
+ */
 public final class ErasedKeys {
     private final ItemStore items;
     private final TopicAndPartitionFinder partitions;
@@ -32,12 +35,18 @@ public final class ErasedKeys {
         this.fetcher = fetcher;
     }
 
-    /** Says whether a record is the tombstone of an erasure, or lies before it and has its key. Used by one thread. */
+    /**
+     * Tests whether an erasure request covers a record: the record is the request's tombstone, or an earlier record
+     * with the same key. Used by one thread.
+     */
     public interface Check {
         boolean covers(TopicPartition partition, long offset, Optional<Bytes> key);
     }
 
-    /** Returns a check for offsets from this one on. It reads the orders of a partition once, for its first key. */
+    /**
+     * Returns a check for records at or after {@code from}. The check reads a partition's erasure requests only once,
+     * when it gets the first record of that partition with a key.
+     */
     public Check check(long from) {
         Map<TopicPartition, Map<Bytes, Long>> known = new HashMap<>();
         return (partition, offset, key) -> key.map(bytes -> Sha256.of(bytes.asByteBuffer()))
@@ -47,7 +56,10 @@ public final class ErasedKeys {
                 .isPresent();
     }
 
-    /** Returns the offset of the last tombstone of each key, by the key's SHA-256. Leaves out those below {@code from}. */
+    /**
+     * Returns a map from the SHA-256 of each key that is being erased to the offset of its last tombstone. Omits
+     * tombstones below {@code from}.
+     */
     public Map<Bytes, Long> read(TopicPartition name, long from) {
         if (!(partitions.find(name) instanceof ResultOrError.Success<ResolvedPartition> found)) {
             return Map.of();

@@ -65,7 +65,10 @@ final class FetchPlan {
         while (leftBytes > 0 && expectedRecords < wantedRecords && later.hasNext()) {
             BatchByteRange range = later.next();
             boolean fits = range.isBlock() || range.isRun() || range.sizeBytes() <= leftBytes;
-            if (range.baseOffset() >= end || !fits || (snapshot.needsTable(range) && !smallObjects.tryTake())) {
+            if (range.baseOffset() >= end || !fits) {
+                return;
+            }
+            if (snapshot.needsTable(range) && !smallObjects.tryTake()) {
                 return;
             }
             add(range.cutTo(leftBytes), range.sizeBytes(), range.maxRecordCount());

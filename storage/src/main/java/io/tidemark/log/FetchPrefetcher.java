@@ -89,7 +89,11 @@ public final class FetchPrefetcher {
     private void start(FetchRequest request, FetchScope scope, Executor executor) {
         Prefetch prefetch = new Prefetch(
                 environment.clock().instant().plus(MAX_AGE), new AtomicBoolean(), new CompletableFuture<>());
-        if (request.maxSizeBytes() > MAX_ANSWER_BYTES || !add(request, prefetch)) {
+        if (request.maxSizeBytes() > MAX_ANSWER_BYTES) {
+            return;
+        }
+        boolean isAdded = add(request, prefetch);
+        if (!isAdded) {
             return;
         }
         try {
@@ -188,7 +192,10 @@ public final class FetchPrefetcher {
     }
 
     private synchronized Optional<Prefetch> take(FetchRequest request) {
-        return prefetches.isEmpty() ? Optional.empty() : Optional.ofNullable(prefetches.remove(request));
+        if (prefetches.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(prefetches.remove(request));
     }
 
     private synchronized void remove(FetchRequest request, Prefetch prefetch) {

@@ -25,8 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Finds offsets by timestamp, or special offsets such as the earliest and the latest, like Kafka's ListOffsets.
- * It finds the partitions, and lets a {@link LookupRound} answer up to 100 of them together. Thread-safe.
+ * Finds offsets by timestamp, or special offsets such as the earliest and the latest, like Kafka's ListOffsets. It
+ * finds the partitions, and lets a {@link LookupRound} look up as many as 100 of them together. Thread-safe.
  *
  * <p>Kafka's implementation is {@code kafka.server.ReplicaManager.fetchOffset} and
  * {@code UnifiedLog.fetchOffsetByTimestamp}.
@@ -57,7 +57,10 @@ public final class ListOffsetsService {
         return list(request, duplicatesOf(request), Answer::result);
     }
 
-    /** Like {@link #list}, but only if each entry has its answer in memory. Leaves all errors to {@link #list}. */
+    /**
+     * Works like {@link #list}, but uses only the in-memory time index, and reads nothing from the stores. Returns
+     * empty if any entry needs a read or has an error. The caller must then call {@link #list}.
+     */
     public Optional<List<ResultOrError<OffsetLookupResult>>> listAtOnce(ListOffsetsRequest request) {
         List<ResultOrError<OffsetLookupResult>> results = new ArrayList<>();
         Optional<Topic> topic = Optional.empty();
@@ -89,14 +92,16 @@ public final class ListOffsetsService {
                 .flatMap(known -> OffsetFinder.fromSteps(known, entry.timestamp(), request.includeTimestamps()));
     }
 
-    /** Like {@link #list}, but answers every entry, instead of rejecting a partition that is named twice. */
+    /**
+     * Like {@link #list}, but returns a result for every entry, instead of rejecting a partition that is named twice.
+     */
     public List<ResultOrError<OffsetLookupResult>> listAllowingDuplicates(ListOffsetsRequest request) {
         return list(request, Set.of(), Answer::result);
     }
 
     /**
      * Returns the offset at which a reader must start: the one that {@link #listAllowingDuplicates} finds, or else the
-     * end of the log. Both come from one snapshot, so a record that is appended meanwhile is never before the answer.
+     * end of the log. Both come from one snapshot, so a record that is appended meanwhile is never skipped.
      */
     public List<ResultOrError<Long>> findOffsetsOrEnd(ListOffsetsRequest request) {
         return list(request, Set.of(), Answer::offsetOrEnd);

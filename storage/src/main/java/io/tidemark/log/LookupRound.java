@@ -29,12 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers up to {@link #MAX_LOOKUPS} entries of a ListOffsets request together, usually in three round trips. Used once.
+ * Looks up as many as {@link #MAX_LOOKUPS} entries of a ListOffsets request together, usually in three round trips.
+ * Each instance is used once.
  *
- * <p>The first three steps only find matches sooner. The last step can answer each entry without them.
+ * <p>There are four steps: read the heads, find a batch location for each entry, read those batches, and search for the
+ * entries that still have no result. The first three are only an optimization. The search alone can resolve every
+ * entry.
  */
 final class LookupRound {
-    /** One request reads this many heads, or items of segments. */
+    /** The number of heads, or of segment items, that one request to the store can read. */
     static final int MAX_LOOKUPS = ItemStore.MAX_KEYS;
 
     /**
@@ -85,8 +88,10 @@ final class LookupRound {
     }
 
     /**
-     * @param found for each entry its partition, or why it is refused
-     * @param known returns the answer if it needs no read
+     * Returns the result for each entry, in the same order.
+     *
+     * @param found for each entry, its partition or the reason why the entry is rejected
+     * @param known returns an entry's result if that is available without a read
      */
     List<ResultOrError<Answer>> answer(
             List<OffsetQuery> entries,
@@ -141,7 +146,10 @@ final class LookupRound {
         search(lookup);
     }
 
-    /** Answers from what is known. Reads what is missing, and starts again if maintenance has moved the data. */
+    /**
+     * Completes a lookup with what the earlier steps have found. Reads whatever is still missing, and starts over if
+     * maintenance has moved the data.
+     */
     private void search(Lookup lookup) {
         Function<PartitionSnapshot, Answer> fromStart =
                 snapshot -> finder(lookup, snapshot).answer();
@@ -165,8 +173,9 @@ final class LookupRound {
     }
 
     /**
-     * Runs a step with shared reads. If it fails, the search finds out which partitions are affected. But a store that
-     * throttles gets no further reads.
+     * Runs a step whose reads are shared by several lookups. If it fails, the lookups continue, and their individual
+     * searches show which partitions are affected. After throttling, however, they all fail, so that the store gets no
+     * further reads.
      */
     private static void together(List<Lookup> some, Consumer<List<Lookup>> step) {
         try {

@@ -139,12 +139,12 @@ public final class MultiPartitionFetcher {
                 requests.stream().map(FetchRequest::partition).toList());
         List<FetchResult> answers = new ArrayList<>(requests.size());
         for (int i = 0; i < requests.size(); i++) {
-            answers.add(
-                    described.get(i) instanceof ResultOrError.Success<PartitionOffsetsAndSize> success
-                            ? FetchedBatches.none(
-                                    success.value().offsets(), requests.get(i).offset())
-                            : new FetchResult.FailedFetch(
-                                    ((ResultOrError.Failure<PartitionOffsetsAndSize>) described.get(i)).details()));
+            FetchResult answer = switch (described.get(i)) {
+                case ResultOrError.Success(var found) ->
+                    FetchedBatches.none(found.offsets(), requests.get(i).offset());
+                case ResultOrError.Failure(var details) -> new FetchResult.FailedFetch(details);
+            };
+            answers.add(answer);
         }
         return answers;
     }

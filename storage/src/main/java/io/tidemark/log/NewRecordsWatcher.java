@@ -172,7 +172,7 @@ public final class NewRecordsWatcher {
         long nowMs = partition.usedMs;
         // If each reader made up for a late poll with its own reads, a busy server would get even busier.
         long maxAgeMs = partition.isPolled ? MAX_POLL_DELAY_MS : partition.intervalMs(nowMs) + PAUSE_MS;
-        return partition.offsets.filter(known -> partition.ageMs(nowMs) <= maxAgeMs);
+        return partition.ageMs(nowMs) <= maxAgeMs ? partition.offsets : Optional.empty();
     }
 
     /**

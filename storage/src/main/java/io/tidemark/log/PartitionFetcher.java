@@ -35,7 +35,9 @@ public final class PartitionFetcher {
     /** A fetch waits at most this long for new records, even if the request allows a longer wait. */
     public static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
-    /** How often a function reads the head again while it waits. A server has {@link NewRecordsWatcher} instead. */
+    /**
+     * How often a Lambda function reads the head again while it waits. A server has {@link NewRecordsWatcher} instead.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final TopicAndPartitionFinder partitions;
@@ -114,12 +116,17 @@ public final class PartitionFetcher {
         return fetch(request, found, newScope(), ByteBuffer::allocate);
     }
 
-    /** Works like {@link #fetch(FetchRequest, ResolvedPartition)}, but first tries a head that the caller already has. */
+    /**
+     * Works like {@link #fetch(FetchRequest, ResolvedPartition)}, but first tries a head that the caller already has.
+     */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found, PartitionHead head) {
         return fetch(request, found, new FetchScope(reader, (id, fetch) -> Optional.of(head)), ByteBuffer::allocate);
     }
 
-    /** Works like {@link #fetch(FetchRequest, ResolvedPartition)}, but tries a recent head, and reads into the caller's buffers. */
+    /**
+     * Works like {@link #fetch(FetchRequest, ResolvedPartition)}, but tries a recent head, and reads into the caller's
+     * buffers.
+     */
     public FetchResult fetch(
             FetchRequest request, ResolvedPartition found, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
         return fetch(request, found, new FetchScope(reader, recent), buffers);
@@ -149,8 +156,9 @@ public final class PartitionFetcher {
     }
 
     /**
-     * Runs a read, which gets the offset at which it must end. If it meets damage after {@code from}, runs it again up
-     * to the damage. Otherwise a reader would never get the sound records before it.
+     * Runs a read, and passes it the offset at which it must end. If the read hits a corrupt or missing batch after
+     * {@code from}, it is repeated up to that batch. Otherwise a reader would never get the intact records before the
+     * damage.
      */
     private static <T> T beforeDamage(long from, LongFunction<T> read) {
         try {
@@ -196,7 +204,8 @@ public final class PartitionFetcher {
             long until) {
         long low = snapshot.logStartOffset();
         long high = snapshot.highWatermark();
-        // The log start can have moved over the gap of a restore. A reader in that gap has missed nothing.
+        // An offset below the log start is still valid if only a gap from a restore lies in between, because the reader
+        // has then missed no record.
         if (request.offset() <= high && !snapshot.head().offsets().dropped().hasMissedRecords(request.offset(), low)) {
             FetchRequest inLog = request.withOffset(Math.max(request.offset(), low));
             return new FetchBatchCollector(inLog, snapshot, buffers, smallObjects, until).read();
