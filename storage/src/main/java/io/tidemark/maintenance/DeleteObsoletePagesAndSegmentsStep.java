@@ -109,8 +109,8 @@ final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the time-index entries that point to the log start or below it, and have no place above it. They are
-     * useless, because a search never starts below the log start.
+     * Deletes the time-index entries that point to the log start or below it, and have no batch location above it. They
+     * are useless, because a search never starts below the log start.
      *
      * <p>The index is sorted by timestamp, not by offset, so useless and useful entries can be mixed. The scan stops at
      * the first useful entry with a higher timestamp than all deleted records. Later entries cannot belong to those

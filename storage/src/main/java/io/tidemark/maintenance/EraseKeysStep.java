@@ -257,7 +257,8 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
 
         private MaintenanceStepResult end(List<Order> orders) {
             Set<Long> offsets = orders.stream().map(Order::offset).collect(Collectors.toSet());
-            return update(old -> old.with(old.where(order -> !offsets.contains(order.offset())))) ? done() : OVERTAKEN;
+            boolean isUpdated = update(old -> old.with(old.where(order -> !offsets.contains(order.offset()))));
+            return isUpdated ? done() : OVERTAKEN;
         }
 
         /** Returns false if another run has changed the segments since the swapper was opened. */

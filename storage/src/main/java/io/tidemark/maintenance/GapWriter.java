@@ -19,14 +19,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Leaves {@link DroppedOffsets} at the end of partitions. Only a segment can lack offsets, so all batches are merged first. Thread-safe. */
+/**
+ * Adds an offset gap ({@link DroppedOffsets}) to the end of partitions. The tail and the pages cannot have gaps, so all
+ * batches must first be merged into segments. Thread-safe.
+ */
 public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
-    /** Moves the batches that these partitions have now into segments. Leaves out a partition whose head is missing or damaged. */
+    /**
+     * Merges all current batches of these partitions into segments. Skips a partition whose head is missing or damaged.
+     */
     public void mergeAll(Topic topic, List<PartitionId> partitions) {
         PartitionHeadStore heads = new PartitionHeadStore(items);
         MergeLimits limits =
                 new MergeLimits(MaintenanceSettings.USUAL.mergeMemoryBytes(), MaintenanceSettings.MAX_PARALLEL);
-        // With a negative age, a page is due even if the clock of its writer was ahead.
+        // A negative maximum age makes every page due, even if the clock of its writer was ahead.
         MergePagesStep merge =
                 new MergePagesStep(items, objects, environment, MaintenanceSettings.MAX.negated(), limits);
         Map<PartitionId, PartitionHead> first = heads.readAll(partitions);
@@ -50,14 +55,21 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
         }
     }
 
-    /** A seal takes only a part of the tail if a stopped one has left a shorter page. */
+    /**
+     * Seals the whole tail. That can take several seals: if an interrupted seal has left a shorter page behind, the
+     * next one reuses that page, and so covers only part of the tail.
+     */
     private void sealAll(PartitionHeadStore heads, PartitionId partition, PartitionHead first) {
         TailSealer sealer = new TailSealer(heads, environment.executor());
         PartitionHead head = first;
         while (!head.tail().isEmpty()
-                && head.offsets().sealed() < first.offsets().high()
-                && sealer.seal(partition, head) instanceof ConditionalWriteResult.Applied<PartitionHead> sealed) {
-            head = sealed.item();
+                && head.offsets().sealed() < first.offsets().high()) {
+            switch (sealer.seal(partition, head)) {
+                case ConditionalWriteResult.Applied(var sealed) -> head = sealed;
+                case ConditionalWriteResult.ConditionFailed<?> _ -> {
+                    return;
+                }
+            }
         }
     }
 
@@ -74,8 +86,11 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
     }
 
     /**
-     * Raises the end of a partition to at least this offset, and returns all its gaps. Nobody may append from {@link #mergeAll} on, until this method has
-     * returned once: a merge would commit the empty segment of a stopped call in place of the new records.
+     * Raises the high watermark of a partition to at least {@code end}, and returns all its gaps.
+     *
+     * <p>Nothing may be appended between the call of {@link #mergeAll} and the first successful return of this method.
+     * An interrupted call can leave an uncommitted empty segment behind, and a merge would commit that segment instead
+     * of the new records.
      */
     public DroppedOffsets dropUpTo(PartitionId partition, long end) {
         PartitionHeadStore heads = new PartitionHeadStore(items);

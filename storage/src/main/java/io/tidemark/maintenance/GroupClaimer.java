@@ -89,7 +89,11 @@ final class GroupClaimer {
                 return;
             }
             try {
-                if (time.isOverForPartitions() || ((!readsFirst || queued.isStillQueued()) && queued.claim(until))) {
+                if (time.isOverForPartitions()) {
+                    own.add(queued);
+                } else if (readsFirst && !queued.isStillQueued()) {
+                    isRefused.set(true);
+                } else if (queued.claim(until)) {
                     own.add(queued);
                 } else {
                     isRefused.set(true);

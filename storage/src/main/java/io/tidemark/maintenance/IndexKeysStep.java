@@ -94,7 +94,12 @@ final class IndexKeysStep implements MaintenanceStep {
         Work work = Optional.ofNullable(unfinished.remove(job.partition()))
                 .filter(last -> last.job.equals(job))
                 .orElseGet(() -> new Work(job));
-        MaintenanceStepResult result = config.hasKeyIndex() ? work.next() : work.deleteIndex();
+        MaintenanceStepResult result;
+        if (config.hasKeyIndex()) {
+            result = work.next();
+        } else {
+            result = work.deleteIndex();
+        }
         if (result instanceof MaintenanceStepResult.Done done && done.more()) {
             unfinished.put(job.partition(), work);
         }
@@ -194,11 +199,11 @@ final class IndexKeysStep implements MaintenanceStep {
                         Optional.empty());
             }
             KeyFile file = outdated.orElseThrow();
-            return isStale(file)
-                    ? build(Math.max(start, file.from()), file.end(), outdated)
-                    : replace(
-                            List.of(file),
-                            List.of(newWriter().write(List.of(entriesOf(file)), start, file.end(), file.builtMs())));
+            if (isStale(file)) {
+                return build(Math.max(start, file.from()), file.end(), outdated);
+            }
+            KeyFile trimmed = newWriter().write(List.of(entriesOf(file)), start, file.end(), file.builtMs());
+            return replace(List.of(file), List.of(trimmed));
         }
 
         private Instant dueOf(KeyFile file) {
@@ -232,14 +237,17 @@ final class IndexKeysStep implements MaintenanceStep {
                     .min()
                     .orElse(writer.id().timeMs());
             long first = joined.isEmpty() ? from : Math.max(start, joined.get(0).from());
-            KeyFile built = keys.isDamaged()
-                    ? new KeyFile(writer.id(), from, end, -1, 0, builtMs)
-                    : writer.write(
-                            Stream.concat(joined.stream().map(this::entriesOf), Stream.of(keys.sorted()))
-                                    .toList(),
-                            first,
-                            end,
-                            builtMs);
+            KeyFile built;
+            if (keys.isDamaged()) {
+                built = new KeyFile(writer.id(), from, end, -1, 0, builtMs);
+            } else {
+                built = writer.write(
+                        Stream.concat(joined.stream().map(this::entriesOf), Stream.of(keys.sorted()))
+                                .toList(),
+                        first,
+                        end,
+                        builtMs);
+            }
             if (joined.stream().anyMatch(this::isStale)) {
                 stale.add(built.id());
             }
@@ -250,7 +258,9 @@ final class IndexKeysStep implements MaintenanceStep {
         }
 
         private boolean spend(List<BatchByteRange> read) {
-            extraBytes -= newOffsets > 0 ? 0 : BatchLoader.sizeBytes(read);
+            if (newOffsets <= 0) {
+                extraBytes -= BatchLoader.sizeBytes(read);
+            }
             newOffsets = Math.max(0, newOffsets)
                     - (read.getLast().lastOffset() + 1 - read.get(0).baseOffset());
             return extraBytes > 0 && !isOver();

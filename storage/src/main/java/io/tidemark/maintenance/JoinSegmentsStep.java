@@ -159,7 +159,8 @@ final class JoinSegmentsStep implements MaintenanceStep {
             long end = SwapItem.Search.endOf(offsets, config);
             SwapItem.Search search = state.search().limits() == plan.limits() ? state.search() : SwapItem.Search.NONE;
             while (Math.max(search.end(), offsets.low()) < end) {
-                if (++searches > maxSearches || !environment.clock().instant().isBefore(job.end())) {
+                searches++;
+                if (searches > maxSearches || !environment.clock().instant().isBefore(job.end())) {
                     due.add(job.now());
                     break;
                 }
@@ -216,13 +217,18 @@ final class JoinSegmentsStep implements MaintenanceStep {
             try {
                 return swapper.copy(old, from);
             } catch (CorruptBatchException | StalePartitionHeadException e) {
-                throw swapper.save(ifDamaged) ? e : new SegmentsJoinedException(job.partition(), from);
+                boolean isSaved = swapper.save(ifDamaged);
+                throw isSaved ? e : new SegmentsJoinedException(job.partition(), from);
             }
         }
 
         private MaintenanceStepResult swap(List<LogSegment> old, LogSegment result, SwapItem next) {
             state = next.with(next.followUp().withUnindexed(result.beginOffset()));
-            return swapper.swap(old, result, state) ? replaceIndexEntries() : OVERTAKEN;
+            boolean isSwapped = swapper.swap(old, result, state);
+            if (!isSwapped) {
+                return OVERTAKEN;
+            }
+            return replaceIndexEntries();
         }
 
         /** Does what follows a join or trim, also one of a run that has stopped. */
@@ -246,8 +252,11 @@ final class JoinSegmentsStep implements MaintenanceStep {
         }
 
         private MaintenanceStepResult idle(SwapItem next) {
-            if (!next.equals(SwapItem.NONE) && !swapper.save(next)) {
-                return OVERTAKEN;
+            if (!next.equals(SwapItem.NONE)) {
+                boolean isSaved = swapper.save(next);
+                if (!isSaved) {
+                    return OVERTAKEN;
+                }
             }
             Instant soon = job.now().plusMillis(1);
             return new MaintenanceStepResult.Idle(

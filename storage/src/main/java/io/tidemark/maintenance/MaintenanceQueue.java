@@ -20,7 +20,10 @@ import java.util.function.BooleanSupplier;
  * stays in the queue until maintenance replaces or deletes it. Thread-safe.
  */
 final class MaintenanceQueue {
-    /** When its time is over, a run still deletes this many entries of a partition. The others only cause another visit. */
+    /**
+     * How many of a partition's entries a run still deletes after its time is over. Leaving the rest is harmless,
+     * because they only cause another visit.
+     */
     private static final int MAX_LATE_DELETES = 100;
 
     private final ItemStore items;
@@ -35,7 +38,7 @@ final class MaintenanceQueue {
         this.isOver = isOver;
     }
 
-    /** Returns this queue for a run with these limits. */
+    /** Returns a view of this queue that limits its deletes once the run's time is over. */
     MaintenanceQueue within(MaintenanceTimeLimits time) {
         return new MaintenanceQueue(items, time::isOverForPartitions);
     }

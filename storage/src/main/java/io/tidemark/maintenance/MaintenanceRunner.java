@@ -66,7 +66,10 @@ public final class MaintenanceRunner {
     private final LastMaintenanceRun lastRun;
     private final LruCache<PartitionId, Instant> nextReadsOfOffloaded = new LruCache<>(MAX_PARTITIONS_REMEMBERED);
 
-    /** The result of the last check. A run without work relies on it, so that an idle log pays for no check. */
+    /**
+     * Whether the DynamoDB table owned the bucket at the last check. A run without work relies on this value, so that
+     * an idle log does not pay for a check in every run.
+     */
     private volatile boolean ownedBucket;
 
     public MaintenanceRunner(
@@ -86,12 +89,12 @@ public final class MaintenanceRunner {
         this.settings = settings;
         this.mergeLimits = mergeLimits;
         this.budget = new PacedItemStore.Budget(environment.clock(), settings);
-        // The queue must also be updated when the time of a run is over.
+        // These requests have no deadline, because the queue must still be updated after a run's time is over.
         ItemStore paced = paced(items, () -> false).items();
         this.heads = new PartitionHeadStore(paced);
         this.queue = new MaintenanceQueue(paced);
         this.topics = new TopicCache(paced, environment.clock());
-        // Transactions are not paced, because readers wait for them.
+        // Requests that end transactions are not rate-limited, because readers wait for them.
         TransactionMarkerWriter markers = new TransactionMarkerWriter(
                 topics, new TailWriter(new PartitionHeadStore(items), environment), environment);
         this.endTransactions =
@@ -106,8 +109,8 @@ public final class MaintenanceRunner {
     }
 
     /**
-     * Does one run. It starts helpers only if it is scheduled, and the table is on demand: of a fixed capacity, each
-     * helper would take another quarter from the clients.
+     * Does one maintenance run. It starts helpers only if the run is scheduled and the DynamoDB table has on-demand
+     * capacity. With provisioned capacity, each helper would take another quarter of it away from the clients.
      */
     public MaintenanceReport run(MaintenanceRequest request, MaintenanceHelpers helpers) {
         if (settings.isOnlyProcess()) {
@@ -119,7 +122,7 @@ public final class MaintenanceRunner {
         return runNow(request, allowsHelpers ? helpers : MaintenanceHelpers.NONE);
     }
 
-    /** Does the run of a helper, which only visits due partitions. After the deadline, it sends no request. */
+    /** Does the run of a helper, which only processes due partitions. It sends no request after the deadline. */
     public MaintenanceReport help(Instant deadline) {
         if (settings.isOnlyProcess()) {
             throw new IllegalArgumentException("Maintenance of a data directory has no helpers.");
@@ -145,7 +148,10 @@ public final class MaintenanceRunner {
     private MaintenanceReport runNow(MaintenanceRequest request, MaintenanceHelpers helpers) {
         MaintenanceTimeLimits time = new MaintenanceTimeLimits(environment.clock(), request);
         MaintenanceReportBuilder report = new MaintenanceReportBuilder();
-        Optional<Duration> sinceLastRun = request.isScheduled() ? lastRun.replace(time.start()) : Optional.empty();
+        Optional<Duration> sinceLastRun = Optional.empty();
+        if (request.isScheduled()) {
+            sinceLastRun = lastRun.replace(time.start());
+        }
         MaintenanceStores stores = paced(items, time::isOver);
         PauseWatch pause = new PauseWatch(stores.items(), environment.clock(), time, report.failures());
         PartitionMaintenanceRunner runner = partitionRunner(request, time, pause, report);
@@ -166,7 +172,8 @@ public final class MaintenanceRunner {
         }
         if (request.topics().isEmpty()) {
             List<PartitionMaintenanceTask> partitions = toVisit(first, request, time, report);
-            // Only this run can sweep. The sweep of a large log needs more than the last fifth of its time.
+            // Helpers do not sweep, and the sweep of a large log needs more than the last fifth of a run. So if helpers
+            // are working on the partitions, this run sweeps first.
             boolean sweepsFirst = helpers.startFor(partitions, time);
             if (sweepsFirst) {
                 globalSteps.run(request, stores, time, pause, report);
@@ -175,7 +182,8 @@ public final class MaintenanceRunner {
             while (due.hasNextPortion() && !time.isOverForPartitions()) {
                 List<MaintenanceQueueEntry> portion = due.nextPortion();
                 if (due.canLookAhead()) {
-                    // The search for transactions has not reached all entries.
+                    // The look-ahead for transactions has not covered the whole queue, so this portion may still
+                    // contain some.
                     runTransactions(portion, request, time, report);
                 }
                 visit.accept(toVisit(portion, request, time, report));
@@ -220,7 +228,11 @@ public final class MaintenanceRunner {
         }
     }
 
-    /** The pause comes first, so that the old table of a restore does not fail when the new one has adopted the bucket. */
+    /**
+     * Returns whether maintenance is not paused and the DynamoDB table owns the bucket. The pause is checked first.
+     * During a restore, the new table adopts the bucket, and the paused runs on the old table must not fail because of
+     * that.
+     */
     private boolean mayWork(
             MaintenanceRequest request, MaintenanceStores stores, PauseWatch pause, MaintenanceReportBuilder report) {
         return pause.allowsWork() && checkOwnership(request, stores, report);
@@ -231,7 +243,8 @@ public final class MaintenanceRunner {
         try {
             BucketOwnership ownership = new BucketOwnership(stores.objects(), stores.items());
             if (request.steps().equals(Set.of(MaintenanceStepName.END_TRANSACTIONS))) {
-                // Operators ask for this on a restored table. A mark would take the bucket from the live one.
+                // Operators run this step on a restored table. Marking the bucket would take it away from the live
+                // table.
                 ownership.requireNoOtherOwner();
             } else {
                 ownership.require(environment.random());
@@ -246,8 +259,8 @@ public final class MaintenanceRunner {
     }
 
     /**
-     * Handles the transactions of the whole queue, because they block READ_COMMITTED readers. The search for them gets
-     * only half of the time: otherwise a very long queue would never get shorter.
+     * Ends the due transactions in the whole queue before any partition is processed, because they block READ_COMMITTED
+     * readers. The search for them gets only half of the time. Otherwise a very long queue would never get shorter.
      */
     private void beginQueue(
             DueEntries due,
@@ -323,7 +336,8 @@ public final class MaintenanceRunner {
 
     private PartitionSteps steps(
             MaintenanceRequest request, MaintenanceTimeLimits time, PauseWatch pause, MaintenanceReportBuilder report) {
-        // The deadline is checked after the pause of the pacing, right before the request.
+        // The rate limiter wraps the deadline check, so the deadline is checked after any wait, right before the
+        // request.
         MaintenanceStores stores = paced(
                 new DeadlineEnforcingItemStore(items, environment.clock(), time.writeDeadline()),
                 time::isOverForPartitions);

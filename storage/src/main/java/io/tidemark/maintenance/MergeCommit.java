@@ -6,7 +6,6 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -56,10 +55,11 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
     /** Returns what the key has afterwards. */
     private Optional<LogSegment> put(LogSegment segment, ItemCondition condition) {
         ItemKey key = LogSegment.key(partition, segment.beginOffset());
-        return items.put(key, segment.encode(), List.of(condition))
-                        instanceof ConditionalWriteResult.ConditionFailed<Item> failed
-                ? failed.current().map(item -> LogSegment.decode(key, item))
-                : Optional.of(segment);
+        return switch (items.put(key, segment.encode(), List.of(condition))) {
+            case ConditionalWriteResult.Applied<?> _ -> Optional.of(segment);
+            case ConditionalWriteResult.ConditionFailed(var current) ->
+                current.map(item -> LogSegment.decode(key, item));
+        };
     }
 
     /**
@@ -78,9 +78,9 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
             // retention corrects the number in between, its next correction repairs it.
             update.set(PartitionHead.SAVED, ItemValue.of(before.savedBytes() + savedBytes));
         }
-        return new PartitionHeadStore(items).update(partition, update.build())
-                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied
-                ? Optional.of(applied.item())
-                : Optional.empty();
+        return switch (new PartitionHeadStore(items).update(partition, update.build())) {
+            case ConditionalWriteResult.Applied(var head) -> Optional.of(head);
+            case ConditionalWriteResult.ConditionFailed<?> _ -> Optional.empty();
+        };
     }
 }

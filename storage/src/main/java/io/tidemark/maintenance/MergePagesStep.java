@@ -109,7 +109,10 @@ final class MergePagesStep {
             }
         }
 
-        /** Merges the partitions that are due, and with them those for which this is worth a segment. */
+        /**
+         * Merges the partitions of a group that are due. If any is due, the others are merged too if they have enough
+         * batches, because their objects are being read anyway.
+         */
         void merge(List<MergePlan> group) {
             boolean isAnyDue = group.stream().anyMatch(plan -> plan.isDue(maxAge));
             List<SegmentDraft> drafts = new ArrayList<>();
@@ -199,24 +202,30 @@ final class MergePagesStep {
                 .toList();
         TimeIndexEntryMerger entries =
                 new TimeIndexEntryMerger(items, job.partition(), head.get(), segment, merged.size(), deleting);
-        // Each compaction would outdate the places.
-        spans.filter(known -> !job.topic().config().isCompacted())
-                .ifPresentOrElse(entries::mergeWithPlaces, entries::mergeIntoOne);
+        // Batch locations are not stored for a compacted topic, because each compaction would invalidate them.
+        if (spans.isPresent() && !job.topic().config().isCompacted()) {
+            entries.mergeWithPlaces(spans.get());
+        } else {
+            entries.mergeIntoOne();
+        }
         // after a crash in this loop, DeleteObsoletePagesAndSegmentsStep deletes the remaining merged pages
         deleting.forEach(
                 merged, page -> items.delete(BatchReferencePage.key(job.partition(), page.baseOffset()), List.of()));
         if (plan.pages().get(0).baseOffset() < segment.firstOffset()) {
-            // The merge has left out deleted batches, so no trim will follow that forgets their aborts.
+            // The merge has omitted deleted batches. So no trim of this segment will follow, which would normally
+            // remove the items of their aborted transactions.
             new DeleteObsoletePagesAndSegmentsStep(items)
                     .removeAbortedTransactions(job.partition(), head.get().offsets());
-            // Nor will any item show that the largest timestamp is gone, after which later pages get no index entry.
+            // If the largest timestamp was in those batches, no item is left that shows its deletion. Later pages would
+            // then get no index entries, so the time index must be rebuilt now.
             long largestMs = head.get().timeIndex().maxTimestampMs();
-            if (plan.pages().get(0).maxTimestampMs() >= largestMs
-                    && segment.maxTimestampMs() < largestMs
-                    && new RebuildTimeIndexStep(items, environment.clock(), /* isRequested= */ true)
-                                    .run(job.with(head.get()))
-                            instanceof MaintenanceStepResult.Done rebuilt) {
-                return rebuilt;
+            if (plan.pages().get(0).maxTimestampMs() >= largestMs && segment.maxTimestampMs() < largestMs) {
+                MaintenanceStepResult rebuilt = new RebuildTimeIndexStep(
+                                items, environment.clock(), /* isRequested= */ true)
+                        .run(job.with(head.get()));
+                if (rebuilt instanceof MaintenanceStepResult.Done) {
+                    return rebuilt;
+                }
             }
         }
         return new MaintenanceStepResult.Done(head.get(), true);

@@ -165,19 +165,20 @@ final class MergeWindow {
 
     /** Returns the bytes of the range in a buffer into which the base offsets can be written. */
     private ByteBuffer copyOf(BatchByteRange range, Map<ObjectRange, Bytes> found) {
-        Bytes bytes;
-        if (range.source() instanceof BatchSource.Stored stored) {
-            ObjectRange span = Objects.requireNonNull(spans.get(stored.objectKey())).stream()
-                    .filter(each -> each.position() <= stored.position()
-                            && stored.position() + range.sizeBytes() <= each.position() + each.length())
-                    .findFirst()
-                    .orElseThrow();
-            Bytes content = Optional.ofNullable(found.get(span))
-                    .orElseThrow(() -> new StalePartitionHeadException("object " + stored.objectKey() + " is gone"));
-            bytes = content.part(stored.position() - span.position(), range.sizeBytes());
-        } else {
-            bytes = ((BatchSource.GeneratedMarker) range.source()).marker().bytes();
-        }
+        Bytes bytes = switch (range.source()) {
+            case BatchSource.Stored stored -> {
+                ObjectRange span = Objects.requireNonNull(spans.get(stored.objectKey())).stream()
+                        .filter(each -> each.position() <= stored.position()
+                                && stored.position() + range.sizeBytes() <= each.position() + each.length())
+                        .findFirst()
+                        .orElseThrow();
+                Bytes content = Optional.ofNullable(found.get(span))
+                        .orElseThrow(
+                                () -> new StalePartitionHeadException("object " + stored.objectKey() + " is gone"));
+                yield content.part(stored.position() - span.position(), range.sizeBytes());
+            }
+            case BatchSource.GeneratedMarker generated -> generated.marker().bytes();
+        };
         return ByteBuffer.allocate(bytes.size()).put(bytes.asByteBuffer()).flip();
     }
 }

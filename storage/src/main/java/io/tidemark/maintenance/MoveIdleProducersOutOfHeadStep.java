@@ -68,7 +68,10 @@ final class MoveIdleProducersOutOfHeadStep implements MaintenanceStep {
                     : new MaintenanceStepResult.Skipped("an idle producer has appended meanwhile");
         }
         PartitionHead head = job.head();
-        Optional<Instant> nextExpiration = head.fencing().offloadedBelow() == 0 ? Optional.empty() : deleteExpired(job);
+        Optional<Instant> nextExpiration = Optional.empty();
+        if (head.fencing().offloadedBelow() != 0) {
+            nextExpiration = deleteExpired(job);
+        }
         if (IdleProducerStore.hasTooManyProducers(head)) {
             return MaintenanceStepResult.idleUntil(job.now().plus(IdleProducerStore.IDLE_TIME));
         }

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link PartitionSteps} for queued partitions, one group of neighbours after the other. If a step fails or
- * does not finish, the partition stays in the queue for a retry, and the others go on. One instance per maintenance
- * run.
+ * Runs the {@link PartitionSteps} for queued partitions, in groups of neighbouring partitions. If a step fails or does
+ * not finish, the partition stays in the queue for a retry, and the other partitions continue. One instance per
+ * maintenance run.
  */
 final class PartitionMaintenanceRunner {
     /** Number of partitions that the merge gets at once. */
@@ -30,7 +30,10 @@ final class PartitionMaintenanceRunner {
     /** Maximum number of times that one maintenance run repeats the same step for the same partition. */
     private static final int MAX_ROUNDS = 1_000;
 
-    /** Keeps the segments from becoming tiny if many groups share the bytes between two sweeps. */
+    /**
+     * The minimum that a group merges between two sweeps. Without it, many groups would each get a small share, and
+     * write tiny segments.
+     */
     private static final long MIN_BYTES_PER_GROUP = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMaintenanceRunner.class);
@@ -45,7 +48,10 @@ final class PartitionMaintenanceRunner {
     private final PauseWatch pause;
     private final MaintenanceReportBuilder report;
 
-    /** The partitions that this run has begun, and that stay due. Only the next run tries them again. */
+    /**
+     * The partitions that this run has started but not finished. They stay due, but are not retried before the next
+     * run.
+     */
     private final Set<PartitionId> tried = ConcurrentHashMap.newKeySet();
 
     /**
@@ -87,7 +93,8 @@ final class PartitionMaintenanceRunner {
                 .filter(queued -> !tried.contains(queued.id()))
                 .toList();
         while (!waiting.isEmpty()) {
-            // Objects are shared by all groups. So each group merges only its oldest pages before the sweep.
+            // A batch object can be freed only when all groups have merged their batches from it. So each group merges
+            // only its oldest pages before the sweep.
             List<List<QueuedPartition>> groups = QueuedPartition.groupsOf(waiting, GROUP_SIZE);
             long bytesPerGroup = Math.max(MIN_BYTES_PER_GROUP, rules.bytesBetweenSweeps() / groups.size());
             List<QueuedPartition> paused = new ArrayList<>();
@@ -176,7 +183,7 @@ final class PartitionMaintenanceRunner {
     }
 
     private void leaveDue(PartitionVisit visit, MaintenanceStepName step) {
-        // Otherwise the report has the partition already, for an earlier step.
+        // If an earlier step was left unfinished, the partition is already in the report.
         if (visit.isFinished()) {
             report.leftDue(visit.queued().id());
         }
@@ -192,7 +199,7 @@ final class PartitionMaintenanceRunner {
     }
 
     /**
-     * Repeats the merge until nothing is due, or until the deadline. Returns the partitions that must go on after a
+     * Repeats the merge until nothing is due, or until the deadline. Returns the partitions that must continue after a
      * sweep.
      */
     private List<PartitionVisit> merge(MergePagesStep merge, List<PartitionVisit> visits, long bytesUntilPause) {
@@ -213,8 +220,11 @@ final class PartitionMaintenanceRunner {
             active.entrySet().removeIf(entry -> {
                 MaintenanceStepResult result =
                         Objects.requireNonNull(results.byPartition().get(entry.getKey()));
-                return !(result instanceof MaintenanceStepResult.Unfinished)
-                        && !entry.getValue().accept(MaintenanceStepName.MERGE, result);
+                if (result instanceof MaintenanceStepResult.Unfinished) {
+                    return false;
+                }
+                boolean mustRepeat = entry.getValue().accept(MaintenanceStepName.MERGE, result);
+                return !mustRepeat;
             });
         }
         if (round > 0) {
@@ -227,10 +237,12 @@ final class PartitionMaintenanceRunner {
     private void finish(PartitionVisit visit) {
         QueuedPartition queued = visit.queued();
         try {
-            // The merge of the group can take minutes, and the next steps remove records.
+            // Check the time and the pause again, because the group's merge can take minutes, and the next steps remove
+            // records.
             boolean isOver = time.isOverForPartitions() || pause.isPaused();
             if (visit.isFinished() && isOver) {
-                // Other partitions have used up the time. This one keeps its place, so it comes before them next time.
+                // Other partitions have used up the time. This one keeps its position in the queue, so that it comes
+                // before them in the next run.
                 report.leftDue(queued.id());
                 queued.release();
                 return;
@@ -248,7 +260,8 @@ final class PartitionMaintenanceRunner {
 
     private void reschedule(QueuedPartition queued, Optional<PartitionMaintenanceTask> next) {
         queued.replace(next);
-        // An entry in a later portion may be younger than this visit, so it needs its own.
+        // A later portion of the queue may have an entry for this partition that is newer than this visit. Such an
+        // entry needs a visit of its own.
         tried.remove(queued.id());
     }
 

@@ -12,7 +12,7 @@ record PartitionSteps(
     PartitionSteps only(Set<MaintenanceStepName> requested) {
         return new PartitionSteps(
                 only(beforeMerge, requested),
-                merge.filter(step -> isNeeded(MaintenanceStepName.MERGE, requested)),
+                isNeeded(MaintenanceStepName.MERGE, requested) ? merge : Optional.empty(),
                 only(afterMerge, requested));
     }
 

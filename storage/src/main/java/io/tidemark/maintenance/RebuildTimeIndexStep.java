@@ -55,8 +55,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     /**
      * Creates the step for one maintenance run.
      *
-     * @param isRequested whether an operator has named this step and the topics. It then rebuilds each index once, because only a
-     *     full scan could show that entries are missing.
+     * @param isRequested whether an operator has named this step and the topics. It then rebuilds each index once,
+     *     because only a full scan could show that entries are missing.
      */
     RebuildTimeIndexStep(ItemStore items, Clock clock, boolean isRequested) {
         this.isRequested = isRequested;
@@ -84,17 +84,16 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
                 log("time index is only partly rebuilt", job, builder, start);
                 return MaintenanceStepResult.Unfinished.INSTANCE;
             }
-            ConditionalWriteResult<PartitionHead> outcome =
-                    heads.update(job.partition(), builder.switchToNewVersion(head.get()));
-            if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
-                log("time index rebuilt", job, builder, start);
-                deleteEntriesBefore(job.partition(), builder.newVersion());
-                // Ask to run this step again, because deletions during this rebuild may require another one.
-                return new MaintenanceStepResult.Done(applied.item(), true);
+            switch (heads.update(job.partition(), builder.switchToNewVersion(head.get()))) {
+                case ConditionalWriteResult.Applied(var switched) -> {
+                    log("time index rebuilt", job, builder, start);
+                    deleteEntriesBefore(job.partition(), builder.newVersion());
+                    // Ask to run this step again, because deletions during this rebuild may require another one.
+                    return new MaintenanceStepResult.Done(switched, true);
+                }
+                case ConditionalWriteResult.ConditionFailed(var current) ->
+                    head = current.filter(builder::canContinueWith);
             }
-            head = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome)
-                    .current()
-                    .filter(builder::canContinueWith);
         }
         return new MaintenanceStepResult.Skipped("the partition or its time index was changed meanwhile");
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /**
  * Maintenance step that enforces {@code retention.ms} and {@code retention.bytes} by moving the log start. Thread-safe.
  *
- * <p>It waits for the topic's table; see {@link TableHold}.
+ * <p>It keeps records that have not been copied to the topic's Iceberg table yet; see {@link TableHold}.
  */
 final class RetentionStep implements MaintenanceStep {
     private final ItemStore items;
@@ -59,7 +59,10 @@ final class RetentionStep implements MaintenanceStep {
         return bySize.flatMap(plan -> apply(job, plan)).orElse(unchanged);
     }
 
-    /** Also stores the exact size in the head. Returns empty if nothing has changed. */
+    /**
+     * Applies size-based retention, and stores the exact size of the log in the head. Returns empty if nothing has
+     * changed.
+     */
     private Optional<MaintenanceStepResult> apply(MaintenanceStepInput job, RetentionPlanner.SizePlan plan) {
         PartitionHead head = job.head();
         long correction = plan.remainingBytes() - head.sizeBytes();
@@ -87,16 +90,17 @@ final class RetentionStep implements MaintenanceStep {
                         PartitionHead.SIZE, ItemValue.of(job.head().sizeBytes())))
                 .set(PartitionHead.SIZE, ItemValue.of(plan.remainingBytes()));
         correctSavedBytes(update, job.head(), plan);
-        return heads.update(job.partition(), update.build())
-                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied
-                ? Optional.of(new MaintenanceStepResult.Done(applied.item(), true))
-                : Optional.empty();
+        return switch (heads.update(job.partition(), update.build())) {
+            case ConditionalWriteResult.Applied(var head) -> Optional.of(new MaintenanceStepResult.Done(head, true));
+            case ConditionalWriteResult.ConditionFailed<?> _ -> Optional.empty();
+        };
     }
 
     private MaintenanceStepResult commit(MaintenanceStepInput job, ItemUpdate.Builder update) {
-        return heads.update(job.partition(), update.build())
-                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied
-                ? new MaintenanceStepResult.Done(applied.item(), true)
-                : new MaintenanceStepResult.Skipped("the log start was moved meanwhile");
+        return switch (heads.update(job.partition(), update.build())) {
+            case ConditionalWriteResult.Applied(var head) -> new MaintenanceStepResult.Done(head, true);
+            case ConditionalWriteResult.ConditionFailed<?> _ ->
+                new MaintenanceStepResult.Skipped("the log start was moved meanwhile");
+        };
     }
 }

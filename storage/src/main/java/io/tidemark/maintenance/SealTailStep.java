@@ -17,7 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * only pages are merged into segments. Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
-    /** The tail is sealed into a page when its oldest batch reaches this age. An erasure does not wait for that. */
+    /**
+     * The tail is sealed into a page when its oldest batch reaches this age. It is sealed at once if an erasure request
+     * needs it.
+     */
     static final Duration MAX_AGE = Duration.ofMinutes(10);
 
     private final TailSealer sealer;
@@ -26,7 +29,10 @@ final class SealTailStep implements MaintenanceStep {
 
     private final boolean isRequested;
 
-    /** Where each partition ended when this run reached it. Later appends must not keep a requested seal going. */
+    /**
+     * The high watermark of each partition when this run first reached it. A seal that an operator has requested stops
+     * there. Otherwise continuous appends would keep it running.
+     */
     private final Map<PartitionId, Long> requestedEnds = new ConcurrentHashMap<>();
 
     /** @param isRequested whether an operator has named the topics. Their tails are then sealed at any age. */
@@ -54,13 +60,11 @@ final class SealTailStep implements MaintenanceStep {
         if (!isForced && offsets.erased() <= offsets.sealed() && due.isAfter(job.now())) {
             return MaintenanceStepResult.idleUntil(due);
         }
-        return sealer.seal(
-                                job.partition(),
-                                job.head(),
-                                Optional.of(keys)
-                                        .filter(any -> job.topic().config().hasKeyIndex()))
-                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied
-                ? new MaintenanceStepResult.Done(applied.item(), true)
-                : new MaintenanceStepResult.Skipped("the tail was sealed or deleted meanwhile");
+        Optional<TailKeyReader> keyReader = job.topic().config().hasKeyIndex() ? Optional.of(keys) : Optional.empty();
+        return switch (sealer.seal(job.partition(), job.head(), keyReader)) {
+            case ConditionalWriteResult.Applied(var head) -> new MaintenanceStepResult.Done(head, true);
+            case ConditionalWriteResult.ConditionFailed<?> _ ->
+                new MaintenanceStepResult.Skipped("the tail was sealed or deleted meanwhile");
+        };
     }
 }

@@ -123,7 +123,10 @@ final class SegmentDraft implements AutoCloseable {
 
     /** Returns the spans of a stored segment. Returns empty if another merge has written its object. */
     Optional<List<Span>> spansOf(LogSegment stored) {
-        return stored.object().equals(object) ? Optional.of(spans.finish(writer().frames())) : Optional.empty();
+        if (!stored.object().equals(object)) {
+            return Optional.empty();
+        }
+        return Optional.of(spans.finish(writer().frames()));
     }
 
     @Override

@@ -72,9 +72,12 @@ final class KeyOffsetTableBuilder {
     private void add(StoredBatch batch) {
         BatchCompactor.readKeys(batch, (offset, key) -> {
             boolean isInRange = offset >= from && offset < end;
-            if (isInRange && key.isPresent() && !newestOffsets.put(key.get(), offset)) {
-                isFull = true;
-                end = offset;
+            if (isInRange && key.isPresent()) {
+                boolean hasFit = newestOffsets.put(key.get(), offset);
+                if (!hasFit) {
+                    isFull = true;
+                    end = offset;
+                }
             }
             return !isFull;
         });

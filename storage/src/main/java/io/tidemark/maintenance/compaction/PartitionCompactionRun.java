@@ -150,7 +150,8 @@ final class PartitionCompactionRun {
     }
 
     private Optional<LogSegment> rewrite(LogSegment segment, OutdatedRecordRemover filter) {
-        // The time of the table is a request, which an unchanged segment does not need.
+        // The object id is created lazily. It needs the store's time, which costs a request that an unchanged segment
+        // can avoid.
         try (SegmentRewriter rewrite = new SegmentRewriter(
                 objects,
                 batches,
@@ -160,14 +161,19 @@ final class PartitionCompactionRun {
                 task.config().segmentCompression())) {
             Optional<LogSegment> rewritten = rewrite.run(filter::apply);
             segmentsRead++;
-            segmentsRewritten += rewritten.isPresent() ? 1 : 0;
+            if (rewritten.isPresent()) {
+                segmentsRewritten++;
+            }
             sizeBytesBefore += segment.sizeBytes();
             sizeBytesAfter += rewritten.orElse(segment).sizeBytes();
             return rewritten;
         }
     }
 
-    /** A swap also stores the cursor. A stopped pass may have lowered the dirty ratio, and must go on all the same. */
+    /**
+     * Swaps in the rewritten segment, and stores the cursor with the same write. An interrupted pass may already have
+     * lowered the dirty ratio below its threshold, and the cursor makes sure that it is still resumed.
+     */
     private void replace(LogSegment segment, LogSegment rewritten, CompactionCursor before) {
         if (!swapper.swap(List.of(segment), rewritten.with(segment.history()), stateWith(before))) {
             throw overtaken(segment);
@@ -235,7 +241,8 @@ final class PartitionCompactionRun {
                 instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
             return new CompactionOutcome.Overtaken("another run has compacted the partition");
         }
-        // Segments have shrunk, so the search for joins begins again. If this write is lost, another pass is due.
+        // Segments have shrunk, so the search for segments to join starts over. If this write is lost, another pass
+        // becomes due.
         swapper.save(swapper.state()
                 .with(new SwapItem.Passes(Optional.empty(), horizonMs, keys.end()))
                 .with(SwapItem.Search.NONE));

@@ -68,7 +68,10 @@ final class SegmentRewriter implements AutoCloseable {
                 write(kept);
             }
         }
-        return changed ? Optional.of(finish()) : Optional.empty();
+        if (!changed) {
+            return Optional.empty();
+        }
+        return Optional.of(finish());
     }
 
     /** Returns a segment with the records from this offset on. The batch that contains it is cut as by a compaction. */

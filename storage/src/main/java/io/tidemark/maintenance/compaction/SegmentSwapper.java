@@ -178,8 +178,9 @@ public final class SegmentSwapper {
 
     private boolean finish(SwapItem.Swap swap) {
         SwapItem.Replaced first = swap.replaced().get(0);
-        if (items.put(keyOf(first), swap.result().encode(), unchanged(first))
-                        instanceof ConditionalWriteResult.ConditionFailed<Item> failed
+        ConditionalWriteResult<Item> result =
+                items.put(keyOf(first), swap.result().encode(), unchanged(first));
+        if (result instanceof ConditionalWriteResult.ConditionFailed<Item> failed
                 && failed.current()
                         .filter(item -> LogSegment.refersTo(item, swap.result().object()))
                         .isEmpty()) {

@@ -46,7 +46,9 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
                 break;
             }
             boolean isCompacted = !isDirty || (segment.beginOffset() < from && from != PartitionHead.CLEANED_FOR_GAPS);
-            cleanSizeBytes += isCompacted ? segment.sizeBytes() : 0;
+            if (isCompacted) {
+                cleanSizeBytes += segment.sizeBytes();
+            }
             if (isDirty) {
                 dirtySizeBytes += segment.sizeBytes();
                 to = segment.lastOffset() + 1;
@@ -114,8 +116,11 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
      * time.
      */
     Optional<Instant> nextCheck(TopicConfig config, Optional<Long> oldestMs) {
-        Optional<Instant> maxLagOver = oldestMs.filter(oldest -> dirtySizeBytes > 0)
-                .map(oldest -> plus(oldest, config.maxCompactionLag().plusMillis(1)));
+        if (dirtySizeBytes <= 0) {
+            return blockedUntil;
+        }
+        Optional<Instant> maxLagOver =
+                oldestMs.map(oldest -> plus(oldest, config.maxCompactionLag().plusMillis(1)));
         return Stream.concat(blockedUntil.stream(), maxLagOver.stream()).min(Comparator.naturalOrder());
     }
 
