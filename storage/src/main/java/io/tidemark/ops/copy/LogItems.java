@@ -123,7 +123,10 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
             Map<ItemKey, Item> present =
                     getAll(part.stream().map(ItemWithKey::key).toList());
             new Lanes(environment.executor(), WRITES_AT_ONCE).forEach(part, entry -> {
-                if (!entry.item().equals(present.get(entry.key())) && !putIfAbsent(entry)) {
+                if (entry.item().equals(present.get(entry.key()))) {
+                    return;
+                }
+                if (!putIfAbsent(entry)) {
                     different.add(entry.key());
                 }
             });

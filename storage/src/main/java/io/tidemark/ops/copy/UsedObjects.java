@@ -56,7 +56,7 @@ final class UsedObjects {
     synchronized Optional<Instant> erasedBytesUntil() {
         Instant end =
                 Instant.ofEpochSecond(Math.max(lastOrderMs, lastPassMs) / 1_000).plus(2, ChronoUnit.DAYS);
-        return Optional.of(end).filter(any -> lastOrderMs > 0 || oldestSharedMs <= lastPassMs);
+        return lastOrderMs > 0 || oldestSharedMs <= lastPassMs ? Optional.of(end) : Optional.empty();
     }
 
     void addAll(Optional<PartitionId> owner, List<ItemWithKey> page) {

@@ -15,13 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Raises the {@linkplain StoreLayout layout} of a store before the first write through it. So no code above it asks for the
- * layout, and a process that only reads writes nothing. It refuses to write to layout 1, and to a newer layout. Thread-safe.
+ * An item store that upgrades the stored {@linkplain StoreLayout layout version} before its first write. Callers
+ * therefore never need to check the layout, and a process that only reads changes nothing. Writes fail if the store has
+ * layout 1, or a layout that is newer than this release. Thread-safe.
  */
 public final class LayoutRaisingItemStore extends WriteCheckingItemStore {
     /**
-     * The items of schemas and of Iceberg tables are the same in each layout. Their two functions may write nothing else. IAM
-     * could allow them the raise only with all of the partition key {@code N}, which also has the addresses of the servers.
+     * Writes to these partition keys need no upgrade, because the items of schemas and Iceberg tables are the same in
+     * every layout. The two Lambda functions that write them have no permission to write anything else. IAM could allow
+     * them the upgrade only by granting the whole partition key {@code N}, which also contains the servers' addresses.
      */
     private static final Set<String> KEYS_OF_ANY_LAYOUT = Set.of(
             SubjectItem.PARTITION_KEY, SchemaItem.PARTITION_KEY, SchemaGuidItem.PARTITION_KEY, TableItem.PARTITION_KEY);
@@ -38,12 +40,12 @@ public final class LayoutRaisingItemStore extends WriteCheckingItemStore {
         return items instanceof LayoutRaisingItemStore raising ? raising : new LayoutRaisingItemStore(items);
     }
 
-    /** Returns the store below, for a migration, which must write to layout 1. */
+    /** Returns the underlying store. A migration needs it, because it must write to layout 1. */
     static ItemStore below(ItemStore items) {
         return of(items).table;
     }
 
-    /** Whoever reads the layout early saves the first write its wait. */
+    /** Also remembers if the item shows the newest layout, so that the first write does not have to read it again. */
     @Override
     public Optional<Item> get(ItemKey key) {
         Optional<Item> item = super.get(key);
@@ -67,7 +69,7 @@ public final class LayoutRaisingItemStore extends WriteCheckingItemStore {
             }
             isRaised = true;
         } catch (StoreUnavailableException e) {
-            // Whatever became of the raise, the caller's write was not sent.
+            // The upgrade may or may not have been applied, but the caller's own write was certainly not sent.
             throw new StoreUnavailableException(
                     StoreUnavailableException.Effect.NONE, e.kind(), String.valueOf(e.getMessage()), e);
         }

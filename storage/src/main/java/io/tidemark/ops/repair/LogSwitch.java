@@ -69,19 +69,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Puts a restored log in the place of the old one.
+ * Performs the cutover of a restore, which replaces the old log with the restored one.
  *
- * <p><b>What must hold.</b> The old table acknowledges nothing. No offset, schema id or producer id gets a second
- * meaning, so each reader resumes at its saved position. No transaction commits whose records may be dropped. No
- * removed user or ACL comes back, and no erased record.
+ * <p><b>Invariants.</b> The old DynamoDB table acknowledges no more writes. No offset, schema id or producer id is
+ * reused with a different meaning, so every reader can resume at its saved position. No transaction commits if some of
+ * its records may have been dropped. No deleted user or ACL comes back, and no erased record.
  *
- * <p><b>The steps.</b> Both tables are {@linkplain RetiredTable retired}, so nobody else writes. The restored table
- * then {@linkplain #follow follows} the old one, takes the bucket, and is revived. After any crash, a second run
- * completes the first.
+ * <p><b>Steps.</b> Both tables are {@linkplain RetiredTable retired}, so that no other process can write. The restored
+ * table is then {@linkplain #follow made the continuation} of the old one, adopts the bucket, and is put back into
+ * service. After a crash at any point, a second run completes the first.
  *
- * <p>If the old log is gone, the next offset is the number of microseconds since 2026. No partition takes a million
- * records a second forever, so that offset is unused. Schema ids and producer ids jump in the same way. A jump by a
- * fixed distance would give two restores of one backup the same numbers.
+ * <p>If the old log is gone, it is unknown which offsets it has used. The partition then <i>jumps</i>: its next offset
+ * is the number of microseconds since 2026. No partition takes a million records a second forever, so that offset is
+ * unused. Schema ids and producer ids jump in the same way. A jump by a fixed distance would give two restores of one
+ * backup the same numbers.
  */
 public final class LogSwitch {
     static final int ITEMS_PER_QUERY = 1_000;
@@ -95,7 +96,12 @@ public final class LogSwitch {
     private final ErasureRepeater erasures;
     private final RuntimeEnvironment environment;
 
-    /** @param dropped counts offsets, so also those of markers and compacted records; empty if that is unknown */
+    /**
+     * The result of a cutover.
+     *
+     * @param dropped how many offsets of the old log the restore has dropped, including those of markers and compacted
+     *     records; empty if that is unknown
+     */
     public record Outcome(
             Optional<Long> dropped,
             List<String> droppedTopics,
@@ -144,8 +150,8 @@ public final class LogSwitch {
     }
 
     /**
-     * Returns whether a table is the one that this log replaces: the owner of the bucket. If maintenance has never
-     * marked the bucket, that is a table with the same log. Only reads.
+     * Returns whether this log replaces the given DynamoDB table, which is the case if that table owns the bucket. If
+     * maintenance has never marked an owner in the bucket, any table that holds the same log qualifies. Only reads.
      */
     public boolean replaces(ItemStore table) {
         RetiredTable other = evenIfRetired(table);
@@ -172,9 +178,10 @@ public final class LogSwitch {
     }
 
     /**
-     * Hands the bucket to this table. A table that has it already is only revived.
+     * Performs the cutover, and makes the restored table the owner of the bucket. If it already is the owner, it is
+     * only put back into service.
      *
-     * @param named the old table, unless it is deleted. It is ignored unless this log {@link #replaces} it.
+     * @param named the old table; empty if it has been deleted. It is ignored unless this log {@link #replaces} it.
      * @return empty if there was no log to continue
      */
     public Optional<Outcome> adopt(Optional<ItemStore> named) {
@@ -184,12 +191,13 @@ public final class LogSwitch {
             Optional<ItemStore> owner = named.filter(this::replaces);
             Optional<RetiredTable> old = owner.map(this::evenIfRetired);
             String name = items.tableName().orElseThrow();
-            // Most of the work, and each damaged batch, comes while the old table still serves.
+            // Merge and search while the old table is still in service. That is most of the work, so the downtime stays
+            // short, and a corrupt batch is found before the downtime begins.
             mergeAll();
             erasures.search(planErasures(owner));
             old.ifPresent(other -> other.close(name));
             old.ifPresent(other -> other.retire(name));
-            // An unused table must stay so, or it could not be the target of a copy.
+            // A table that was never used must stay empty. Otherwise it could no longer be the target of a copy.
             if (StoreLayout.hasTopics(items) || TableIdItem.read(items).isPresent()) {
                 items.retire(name);
                 outcome = Optional.of(follow(old.map(ItemStore.class::cast)));
@@ -242,8 +250,9 @@ public final class LogSwitch {
     }
 
     /**
-     * Moves the end of each partition above all offsets that were used, and returns how many partitions have jumped. A
-     * partition that only the old log has gets a head too, because the topic may get that partition again.
+     * Moves the end of each partition above all offsets that the old log has used. Returns how many partitions had to
+     * jump because their old end is unknown. A partition that exists only in the old log gets a head too, because the
+     * topic may later grow to include it again.
      */
     private int leaveGaps(Topic topic, ReplacedLog old) {
         List<PartitionId> partitions = partitionsOf(
@@ -277,8 +286,9 @@ public final class LogSwitch {
     }
 
     /**
-     * Returns the next offset of a partition whose old end is known. It is one above that end. Otherwise a conditional
-     * write that has read the dropped records would expect exactly the new end, and would be accepted.
+     * Returns the next offset of a partition whose old end is known. If records were dropped, it is one above the old
+     * end. A conditional write that is based on the dropped records expects exactly the old end, and must not be
+     * accepted.
      */
     private static long endOfGap(PartitionHead.Offsets own, PartitionHead.Offsets used) {
         boolean isUnchanged = used.high() == own.high() && used.dropped().equals(own.dropped());
@@ -299,12 +309,18 @@ public final class LogSwitch {
         replace(ProducerIdBlock.key(), new ProducerIdBlock(next).encode());
     }
 
-    /** Without this, a rollback to the replaced log would take this one for an outdated copy. */
+    /**
+     * Stores the current time as that of the last maintenance run, which shows how recently a log was in service.
+     * Otherwise a rollback to the replaced log would mistake this log for an outdated copy.
+     */
     private void markAsInService() {
         items.put(LastMaintenanceRun.key(), LastMaintenanceRun.encode(items.now(environment.clock())), List.of());
     }
 
-    /** A producer may have any later epoch, and be inside a transaction that began after the restored time. So no id stays. */
+    /**
+     * Ends all open transactions, and deletes all transactional ids. Their stored state cannot be trusted: since the
+     * backup, a producer may have reached any later epoch, and may have begun another transaction.
+     */
     private void endTransactions() {
         transactions.forEach(transaction -> transaction
                 .startedAt()
@@ -313,20 +329,31 @@ public final class LogSwitch {
         TransactionItem.ranges(ITEMS_PER_QUERY)
                 .forEach(range -> forEach(items, range, entry -> {
                     TransactionItem id = TransactionItem.decode(entry.key(), entry.item());
-                    if (id.state() instanceof TransactionState.Ongoing
-                            || id.state() instanceof TransactionState.Prepare
-                            || items.delete(entry.key(), id.unchangedConditions())
-                                    instanceof ConditionalWriteResult.ConditionFailed) {
-                        throw new RepairException("the transaction of " + id.id() + " could not be ended");
+                    boolean isOpen = id.state() instanceof TransactionState.Ongoing
+                            || id.state() instanceof TransactionState.Prepare;
+                    if (isOpen) {
+                        throw notEnded(id);
+                    }
+                    ConditionalWriteResult<Item> result = items.delete(entry.key(), id.unchangedConditions());
+                    if (result instanceof ConditionalWriteResult.ConditionFailed) {
+                        throw notEnded(id);
                     }
                 }));
     }
 
-    /** Producers remember the ids of the later schemas, so these must keep their meaning. Their subjects are not taken. */
+    private static RepairException notEnded(TransactionItem id) {
+        return new RepairException("the transaction of " + id.id() + " could not be ended");
+    }
+
+    /**
+     * Copies the schemas that were registered after the backup, but not their subjects. Producers have cached the ids
+     * of those schemas, so the ids must keep their meaning.
+     */
     private void takeSchemas(ItemStore old) {
         for (String kind : List.of(SchemaItem.PARTITION_KEY, SchemaGuidItem.PARTITION_KEY)) {
             forEach(old, ItemRangeQuery.allOf(kind, ITEMS_PER_QUERY), entry -> {
-                // Before 0.12.0, a restore could give an id a second meaning.
+                // A GUID is copied only if its id means the same schema in both logs. Before release 0.12.0, a restore
+                // could reuse an id for another schema.
                 ItemKey schema = kind.equals(SchemaItem.PARTITION_KEY)
                         ? entry.key()
                         : SchemaItem.key(SchemaGuidItem.decode(entry.key(), entry.item()));
@@ -338,7 +365,10 @@ public final class LogSwitch {
         }
     }
 
-    /** A new schema gets the id after the highest one. No schema has the hash of this placeholder. */
+    /**
+     * Makes the schema ids jump, by storing a placeholder with a high id. A new schema gets the id after the highest
+     * one. No real schema has the placeholder's hash, so it is never found by content.
+     */
     private void skipSchemaIds() {
         SchemaContent content = new SchemaContent(
                 SchemaType.AVRO, "\"null\"", Bytes.EMPTY, Optional.empty(), List.of(), Bytes.wrap(new byte[32]));
@@ -350,7 +380,7 @@ public final class LogSwitch {
                 List.of(ItemFormatVersion.absentCondition()));
     }
 
-    /** Replaces the users, ACLs and quotas. */
+    /** Replaces the users, ACLs and quotas with those of the old log. */
     private void takeUsers(ItemStore old) {
         ItemRangeQuery all = ItemRangeQuery.allOf(AccessVersion.key().partitionKey(), ITEMS_PER_QUERY);
         forEach(old, all, entry -> replace(entry.key(), entry.item()));
@@ -378,14 +408,18 @@ public final class LogSwitch {
         return Math.max(0, unit.between(YEAR_2026, items.now(environment.clock())));
     }
 
-    /** No reader saves a position in an internal topic. */
+    /**
+     * Returns the topics that need offset gaps. Internal topics need none, because no reader saves a position in them.
+     */
     static List<Topic> publicTopics(ItemStore log) {
         return topicsOf(log).stream()
                 .filter(topic -> !topic.deleting() && !topic.name().isInternal())
                 .toList();
     }
 
-    /** Leaves out damaged topics. Nobody can write to them. */
+    /**
+     * Returns all topics except those whose item is damaged. Skipping these is safe, because nobody can write to them.
+     */
     static List<Topic> topicsOf(ItemStore log) {
         return readSound(
                 log,
@@ -393,7 +427,10 @@ public final class LogSwitch {
                 (key, item) -> TopicItem.decode(key, item).topic());
     }
 
-    /** Skips damaged items, because damage is a reason for a restore. */
+    /**
+     * Decodes the items of a range, and skips damaged ones. Damage is a common reason for a restore, so it must not
+     * stop one.
+     */
     static <T> List<T> readSound(ItemStore log, ItemRangeQuery range, BiFunction<ItemKey, Item, T> decoder) {
         List<T> values = new ArrayList<>();
         new ItemIterator(log, range).forEachRemaining(entry -> {
@@ -406,7 +443,7 @@ public final class LogSwitch {
         return values;
     }
 
-    /** Returns the partitions of a topic, and those behind them that have a head in one of the logs. */
+    /** Returns the partitions of a topic, plus any higher-numbered ones that have a head in one of the logs. */
     static List<PartitionId> partitionsOf(Topic topic, List<ItemStore> logs) {
         return IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> new PartitionId(topic.id(), i))

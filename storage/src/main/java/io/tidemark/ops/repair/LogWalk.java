@@ -91,8 +91,9 @@ final class LogWalk {
         if (part.filter(known -> known.lastOffset() >= offset).isEmpty()) {
             boolean follows =
                     part.filter(known -> known.lastOffset() + 1 == offset).isPresent();
-            LogIterator<SegmentOrPage> later = parts.filter(any -> follows)
-                    .orElseGet(() -> LogIterator.of(stores.items(), partition, head, offset));
+            LogIterator<SegmentOrPage> later = follows && parts.isPresent()
+                    ? parts.get()
+                    : LogIterator.of(stores.items(), partition, head, offset);
             // An iterator that has failed is not used again.
             parts = Optional.empty();
             part = Optional.of(later.next());

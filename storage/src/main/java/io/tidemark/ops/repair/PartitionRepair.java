@@ -172,7 +172,11 @@ final class PartitionRepair {
         long next = Math.max(head.offsets().low(), head.offsets().merged());
         LogIterator<SegmentOrPage> log = LogIterator.of(stores.items(), partition, head, next);
         List<SegmentOrPage> pages = new ArrayList<>();
-        for (long sizeBytes = 0; steps.mergeTo() >= 0 && next < head.offsets().sealed(); ) {
+        if (steps.mergeTo() < 0) {
+            return pages;
+        }
+        long sizeBytes = 0;
+        while (next < head.offsets().sealed()) {
             SegmentOrPage page = log.next();
             sizeBytes += page.sizeBytes();
             boolean isFull =

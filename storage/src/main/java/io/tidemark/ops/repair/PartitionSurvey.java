@@ -123,15 +123,23 @@ final class PartitionSurvey {
     /** A hole gets what the old table's pass has left. So only a sound piece that this pass has changed can have the key. */
     private boolean isFinishedElsewhere(long tombstone) {
         OldLog other = oldFromStart.get();
-        boolean isFinished = other.hasErased(tombstone);
-        LogWalk again = new LogWalk(stores, partition, walk.head());
-        for (long next = offsets.low(); isFinished && next < tombstone; ) {
-            Optional<LogWalk.Piece> piece = again.at(next);
-            isFinished = piece.filter(found -> found.batches().isEmpty() || other.hasAllOf(found.range()))
-                    .isPresent();
-            next = piece.map(found -> found.range().lastOffset() + 1).orElse(tombstone);
+        if (!other.hasErased(tombstone)) {
+            return false;
         }
-        return isFinished;
+        LogWalk again = new LogWalk(stores, partition, walk.head());
+        long next = offsets.low();
+        while (next < tombstone) {
+            Optional<LogWalk.Piece> piece = again.at(next);
+            if (piece.isEmpty()) {
+                return false;
+            }
+            LogWalk.Piece found = piece.get();
+            if (found.batches().isPresent() && !other.hasAllOf(found.range())) {
+                return false;
+            }
+            next = found.range().lastOffset() + 1;
+        }
+        return true;
     }
 
     /** @param from the offsets below it are deleted, or were seen before maintenance moved them */
@@ -191,11 +199,17 @@ final class PartitionSurvey {
             return;
         }
         lostRecords += count;
-        range.inObject().filter(any -> lostObjects.size() < MAX_OBJECTS).ifPresent(in -> lostObjects.add(in.key()));
+        if (lostObjects.size() < MAX_OBJECTS) {
+            range.inObject().ifPresent(in -> lostObjects.add(in.key()));
+        }
         for (RepairPlan.Loss loss : missing) {
             boolean joins = losses.size() == MAX_LOSSES
                     || (!losses.isEmpty() && losses.getLast().lastOffset() + 1 == loss.firstOffset());
-            losses.add(joins ? losses.removeLast().through(loss) : loss);
+            if (joins) {
+                losses.add(losses.removeLast().through(loss));
+            } else {
+                losses.add(loss);
+            }
         }
     }
 }

@@ -40,8 +40,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Stops a table from acknowledging writes, and shows it as it was. To retire it, {@link ItemFormatVersion#RETIRED} is added to the
- * version of the items that writes depend on, which each release then refuses. Calls through this class still work. Thread-safe.
+ * Retires a DynamoDB table, so that it acknowledges no more writes, and gives access to it while it is retired.
+ * Thread-safe.
+ *
+ * <p>Retiring adds {@link ItemFormatVersion#RETIRED} to the format version of every item that writes depend on. All
+ * releases reject such a version. Calls through this class still work, and see the items with their original version.
  */
 final class RetiredTable extends ForwardingItemStore {
     private static final AttributePath VERSION = ItemFormatVersion.PATH;
@@ -58,7 +61,10 @@ final class RetiredTable extends ForwardingItemStore {
         this.environment = environment;
     }
 
-    /** Stops new topics, servers and maintenance, with the mark of a copy. */
+    /**
+     * Prevents new topics, the start of servers, and maintenance. It does so by storing the marker of an
+     * {@link UnfinishedCopy}.
+     */
     void close(String successor) {
         Map<String, ItemValue> mark = Map.of(
                 VERSION.attribute(),
@@ -68,7 +74,10 @@ final class RetiredTable extends ForwardingItemStore {
         table.put(UnfinishedCopy.KEY, new Item(mark), List.of(ItemFormatVersion.absentCondition()));
     }
 
-    /** A new subject depends only on the registry's settings, so they must exist. */
+    /**
+     * Retires all items that writes depend on. First creates the schema registry's global settings if they are missing,
+     * because they are the only item that the creation of a subject depends on.
+     */
     void retire(String successor) {
         table.put(
                 SubjectItem.key(Subject.GLOBAL),
@@ -76,7 +85,8 @@ final class RetiredTable extends ForwardingItemStore {
                         .next(Subject.unused(Subject.GLOBAL), 0)
                         .encode(),
                 List.of(ItemFormatVersion.absentCondition()));
-        // An item first gets its successor. Reviving removes that, so a late request cannot retire it again.
+        // Each item is retired in two updates. The first stores the successor's name, and the second requires that
+        // name. Reviving the table removes the name, so a delayed second update cannot retire the item again.
         ItemValue name = ItemValue.of(successor);
         ItemCondition isInService = ItemCondition.atMost(VERSION, ADDED - 1);
         ItemUpdate announce =
@@ -86,10 +96,15 @@ final class RetiredTable extends ForwardingItemStore {
                 .when(ItemCondition.equal(SUCCESSOR, name))
                 .add(VERSION, ADDED)
                 .build();
-        // The second round finds what requests in flight have created during the first.
+        // The second round retires the items that in-flight requests have created during the first.
         for (int round = 0; round < 2; round++) {
-            changeAll(item -> Optional.of(item.valueAt(SUCCESSOR).equals(Optional.of(name)) ? raise : announce)
-                    .filter(any -> versionOf(item) > 0 && versionOf(item) < ADDED));
+            changeAll(item -> {
+                if (versionOf(item) <= 0 || versionOf(item) >= ADDED) {
+                    return Optional.empty();
+                }
+                boolean hasSuccessor = item.valueAt(SUCCESSOR).equals(Optional.of(name));
+                return Optional.of(hasSuccessor ? raise : announce);
+            });
         }
     }
 
@@ -128,12 +143,11 @@ final class RetiredTable extends ForwardingItemStore {
     /** Updates an item until it needs no change, and returns the number of updates. */
     private int change(ItemKey key, Function<Item, Optional<ItemUpdate>> change) {
         for (int updates = 0; updates < MAX_UPDATES; updates++) {
-            if (table.get(key)
-                    .flatMap(change)
-                    .map(update -> table.update(key, update))
-                    .isEmpty()) {
+            Optional<ItemUpdate> update = table.get(key).flatMap(change);
+            if (update.isEmpty()) {
                 return updates;
             }
+            table.update(key, update.get());
         }
         throw new RepairException("another process keeps replacing the item " + key);
     }
@@ -158,7 +172,10 @@ final class RetiredTable extends ForwardingItemStore {
                 .toList();
     }
 
-    /** An append sets the version of its head. That must not put a retired head back into service. */
+    /**
+     * Returns the update's actions, adjusted so that a retired item stays retired. An append sets the format version of
+     * its head, which would otherwise put the head back into service.
+     */
     private List<ItemUpdateAction> keepingRetired(ItemKey key, ItemUpdate update) {
         return update.actions().stream()
                 .map(action -> action instanceof ItemUpdateAction.Set(var path, ItemValue.Number(long version))
