@@ -94,15 +94,17 @@ public record BatchByteRange(
     }
 
     private static BatchSource source(BatchReference reference) {
-        if (reference instanceof BatchReference.InObject batch) {
-            boolean isRun = batch instanceof BatchReference.Run run && run.hasSeveralBatches();
-            return new BatchSource.Stored(
-                    batch.object().objectKey(),
-                    batch.position(),
-                    isRun ? ContentKind.RUN : ContentKind.BATCH,
-                    Optional.empty());
-        }
-        return new BatchSource.GeneratedMarker(((BatchReference.Marker) reference).content());
+        return switch (reference) {
+            case BatchReference.InObject batch -> {
+                boolean isRun = batch instanceof BatchReference.Run run && run.hasSeveralBatches();
+                yield new BatchSource.Stored(
+                        batch.object().objectKey(),
+                        batch.position(),
+                        isRun ? ContentKind.RUN : ContentKind.BATCH,
+                        Optional.empty());
+            }
+            case BatchReference.Marker marker -> new BatchSource.GeneratedMarker(marker.content());
+        };
     }
 
     private static List<BatchByteRange> of(PartitionId partition, LogSegment segment) {

@@ -33,8 +33,8 @@ public final class BatchLoader {
     private static final int RANGE_SIZE_BYTES = 1 << 20;
 
     /**
-     * Maximum size of a chunk: a group of batches that are loaded into memory together. A single batch, run or segment block
-     * is never split, so it may exceed this limit.
+     * Maximum size of a chunk: a group of batches that are loaded into memory together. A single batch, run or segment
+     * block is never split, so it may exceed this limit.
      */
     static final int CHUNK_SIZE_BYTES = 8 << 20;
 
@@ -53,7 +53,7 @@ public final class BatchLoader {
         this(objects, downloader, range -> false);
     }
 
-    /** Creates a loader that asks the store only for what {@code early} lacks. */
+    /** Creates a loader that uses the data prefetched by {@code early}, and asks the store only for the rest. */
     public BatchLoader(ObjectStore objects, EarlyDownloads early) {
         this(
                 objects,
@@ -86,8 +86,8 @@ public final class BatchLoader {
     }
 
     /**
-     * Splits a list into parts whose ranges have at most {@code maxBytes} together, or that have one element. A span
-     * counts with its download if that is larger.
+     * Splits a list into chunks whose ranges total at most {@code maxBytes}. A larger element gets a chunk of its own.
+     * A span in a compressed segment counts with the size of its frames, if they are larger than the span itself.
      */
     static <T> List<List<T>> chunks(List<T> elements, Function<T, BatchByteRange> rangeOf, int maxBytes) {
         List<List<T>> chunks = new ArrayList<>();
@@ -136,7 +136,7 @@ public final class BatchLoader {
         return loadEach(ranges, target, (_, _) -> {});
     }
 
-    /** Works like {@link #load(List)} for whole blocks, and passes on each single frame that they have. */
+    /** Works like {@link #load(List)} for whole blocks, and also passes each of their frames to {@code eachFrame}. */
     public List<StoredBatch> loadWithFrames(List<BatchByteRange> blocks, Consumer<Frames> eachFrame) {
         List<StoredBatch> batches = new ArrayList<>();
         loadEach(
@@ -177,7 +177,7 @@ public final class BatchLoader {
         return batches;
     }
 
-    /** Returns whether the range is in a small object, and reading it therefore uses capacity of a remote table. */
+    /** Returns whether the range is in a small object, and reading it therefore uses capacity of the DynamoDB table. */
     boolean needsTable(BatchByteRange range) {
         return !objects.isLocal()
                 && range.source() instanceof BatchSource.Stored stored
@@ -197,16 +197,20 @@ public final class BatchLoader {
     }
 
     private void readPlain(BatchByteRange first, Optional<Iterator<Optional<Bytes>>> downloads, ByteBuffer target) {
-        BatchSource source = first.source();
-        if (!(source instanceof BatchSource.Stored stored)) {
-            target.put(((BatchSource.GeneratedMarker) source).marker().bytes().asByteBuffer());
-        } else if (downloads.isPresent()) {
-            Bytes content = downloads.get().next().orElseThrow(() -> gone(stored.objectKey(), first.baseOffset()));
-            target.put(content.asByteBuffer());
-        } else {
-            boolean exists = readLocally(first, () -> objects.readInto(stored.objectKey(), stored.position(), target));
-            if (!exists) {
-                throw gone(stored.objectKey(), first.baseOffset());
+        switch (first.source()) {
+            case BatchSource.GeneratedMarker generated ->
+                target.put(generated.marker().bytes().asByteBuffer());
+            case BatchSource.Stored stored
+            when downloads.isPresent() -> {
+                Bytes content = downloads.get().next().orElseThrow(() -> gone(stored.objectKey(), first.baseOffset()));
+                target.put(content.asByteBuffer());
+            }
+            case BatchSource.Stored stored -> {
+                boolean exists =
+                        readLocally(first, () -> objects.readInto(stored.objectKey(), stored.position(), target));
+                if (!exists) {
+                    throw gone(stored.objectKey(), first.baseOffset());
+                }
             }
         }
     }
@@ -219,7 +223,10 @@ public final class BatchLoader {
         return content.orElseThrow(() -> gone(stored.key(), group.get(0).baseOffset()));
     }
 
-    /** A store on this machine checks its objects itself, but knows no offsets. */
+    /**
+     * Runs a read from a local store. Such a store detects corrupt objects itself, but does not know their offsets, so
+     * this method adds the offset to the exception.
+     */
     private static <T> T readLocally(BatchByteRange first, Supplier<T> read) {
         try {
             return read.get();
@@ -247,14 +254,18 @@ public final class BatchLoader {
         }
     }
 
-    /** Adds the bytes of the range to the target. The size in the item decides about memory, never that in a frame. */
+    /**
+     * Decompresses the range into the target. Memory is allocated for the size that the item states, never for the size
+     * in a frame's header, which could be corrupt.
+     */
     private static void decompress(BatchByteRange range, Frames frames, Bytes stored, ByteBuffer target) {
         if (range.sizeBytes() == frames.sizeBytes()) {
             FrameCodec.decompress(stored, target.slice(target.position(), range.sizeBytes()));
             target.position(target.position() + range.sizeBytes());
             return;
         }
-        // A span or a cut block is only a part of its frames, and the caller has memory only for that part.
+        // A span or a truncated block is only a part of its frames, and the caller has reserved memory only for that
+        // part.
         int start = (int) (((BatchSource.Stored) range.source()).position() - frames.position());
         try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
             memory.growTo(frames.sizeBytes());

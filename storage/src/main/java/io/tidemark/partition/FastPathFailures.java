@@ -15,12 +15,11 @@ public final class FastPathFailures {
 
     /** Returns DEBUG for a failure that passes, or that the slower way meets and reports itself. */
     public static Level levelOf(RuntimeException failure) {
-        if (failure instanceof StoreUnavailableException store) {
-            return store.kind() == StoreUnavailableException.Kind.DENIED ? Level.WARN : Level.DEBUG;
-        }
-        boolean isExpected = failure instanceof StalePartitionHeadException
-                || failure instanceof UnreadableDataException
-                || failure instanceof CpuLimitException;
-        return isExpected ? Level.DEBUG : Level.ERROR;
+        return switch (failure) {
+            case StoreUnavailableException store ->
+                store.kind() == StoreUnavailableException.Kind.DENIED ? Level.WARN : Level.DEBUG;
+            case StalePartitionHeadException _, UnreadableDataException _, CpuLimitException _ -> Level.DEBUG;
+            default -> Level.ERROR;
+        };
     }
 }

@@ -8,7 +8,6 @@ import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -175,18 +174,19 @@ public final class IdleProducerStore {
         ItemKey key = IdleProducerItem.key(partition, producer.producerId());
         List<ItemCondition> conditions = List.of(ItemFormatVersion.absentCondition());
         while (true) {
-            ConditionalWriteResult<Item> outcome = items.put(key, producer.encode(), conditions);
-            if (outcome instanceof ConditionalWriteResult.Applied) {
-                return true;
+            switch (items.put(key, producer.encode(), conditions)) {
+                case ConditionalWriteResult.Applied<?> _ -> {
+                    return true;
+                }
+                case ConditionalWriteResult.ConditionFailed(var current) -> {
+                    Optional<IdleProducerItem> stored = current.map(item -> IdleProducerItem.decode(key, item));
+                    if (stored.isPresent() && !stored.get().state().isOlderThan(producer.state())) {
+                        return false;
+                    }
+                    conditions = stored.map(IdleProducerItem::unchangedConditions)
+                            .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
+                }
             }
-            Optional<IdleProducerItem> stored = ((ConditionalWriteResult.ConditionFailed<Item>) outcome)
-                    .current()
-                    .map(item -> IdleProducerItem.decode(key, item));
-            if (stored.isPresent() && !stored.get().state().isOlderThan(producer.state())) {
-                return false;
-            }
-            conditions = stored.map(IdleProducerItem::unchangedConditions)
-                    .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
         }
     }
 

@@ -32,7 +32,9 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
 
     private static final int SPARE_SEGMENTS = 1;
 
-    /** A caller that has passed what it expected gets this many times as much with the next query. */
+    /**
+     * Once the caller has read more than it expected, each query loads this many times as much as it has read so far.
+     */
     private static final int QUERY_GROWTH = 3;
 
     private final PartitionId partition;
@@ -44,7 +46,7 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
     /** End offset (exclusive) of the range that {@link #entries} covers. At this offset, a new query is needed. */
     private long entriesEnd;
 
-    /** The limit for a query of small items. It grows with the items that the caller has passed. */
+    /** The item limit for a query of small items. It grows with the number of items that the caller has consumed. */
     private int grownLimit;
 
     private long next;
@@ -60,7 +62,10 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
 
     private long lastSegmentBytes;
 
-    /** Segments hold the offsets below {@code merged}, and pages those below {@code sealed}. The caller wants [from, end). */
+    /**
+     * Segments hold the offsets below {@code merged}, and pages those below {@code sealed}. The caller wants [from,
+     * end).
+     */
     private record Bounds(long from, long merged, long sealed, long end) {}
 
     private LogIterator(
@@ -148,7 +153,8 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
     private LogSegment readSegment() {
         Optional<LogSegment> found;
         do {
-            // The segment before may cover items that its join has not deleted yet.
+            // Skip leftover items. A join may have put their records into the previous segment, and not deleted them
+            // yet.
             found = nextEntry().map(entry -> LogSegment.decode(entry.key(), entry.item()));
         } while (!isFirst() && found.isPresent() && found.get().beginOffset() < next);
         LogSegment segment = found.filter(item -> item.beginOffset() <= next && next <= item.lastOffset())
@@ -202,7 +208,8 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
 
     private int itemsPerQuery(long lastItemBytes, int spare) {
         if (expectedBytes <= 0 || lastItemBytes == 0) {
-            // The items of large segments are large too, so more of them would save no query.
+            // Large segments have large items, which fill a response early. A higher limit would save no query for
+            // them.
             return Math.max(ITEMS_PER_QUERY, lastItemBytes > BatchLoader.CHUNK_SIZE_BYTES ? 0 : grownLimit);
         }
         return (int) Math.min(ITEMS_PER_QUERY, expectedBytes / lastItemBytes + spare);

@@ -63,9 +63,11 @@ final class MaintenanceScheduler {
             throttled.remove(partition);
         } catch (StoreUnavailableException e) {
             written.remove(partition);
-            if (StoreUnavailableException.isThrottling(e)
-                    && throttled.put(partition, true).isPresent()) {
-                return;
+            if (StoreUnavailableException.isThrottling(e)) {
+                boolean wasThrottledBefore = throttled.put(partition, true).isPresent();
+                if (wasThrottledBefore) {
+                    return;
+                }
             }
             LOG.warn(
                     "a partition may be missing in the maintenance queue, topic={} partition={}",

@@ -53,28 +53,32 @@ public final class PartitionErrorConverter {
     }
 
     private static KafkaErrorDetails refusal(TopicName topic, String number, RuntimeException failure) {
-        if (failure instanceof CorruptBatchException e) {
-            LOG.error("damaged batch, topic={} partition={}", topic, number, e);
-            // Only a stored batch has an offset.
-            return e.firstOffset() < 0 ? e.details() : e.details().named(ErrorName.PARTITION_DAMAGED);
-        }
-        if (failure instanceof CpuLimitException) {
-            return new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, String.valueOf(failure.getMessage()));
-        }
-        if (failure instanceof UnreadableItemException) {
-            LOG.error("unreadable item, topic={} partition={}", topic, number, failure);
-            return new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, String.valueOf(failure.getMessage()));
-        }
-        if (failure instanceof StoreUnavailableException e) {
-            LOG.warn("store unavailable, topic={} partition={} reason={}", topic, number, e.toString());
-            KafkaErrorDetails details = new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice());
-            return e.getCause() instanceof StalePartitionHeadException
-                    ? details.named(ErrorName.PARTITION_DAMAGED)
-                    : details;
-        }
-        LOG.error("unexpected failure, topic={} partition={}", topic, number, failure);
-        return new KafkaErrorDetails(
-                KafkaError.UNKNOWN_SERVER_ERROR,
-                "The server failed unexpectedly. Your request is not the cause. The server log has the details.");
+        return switch (failure) {
+            case CorruptBatchException e -> {
+                LOG.error("damaged batch, topic={} partition={}", topic, number, e);
+                // Only a stored batch has an offset.
+                yield e.firstOffset() < 0 ? e.details() : e.details().named(ErrorName.PARTITION_DAMAGED);
+            }
+            case CpuLimitException e ->
+                new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, String.valueOf(e.getMessage()));
+            case UnreadableItemException e -> {
+                LOG.error("unreadable item, topic={} partition={}", topic, number, e);
+                yield new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
+            }
+            case StoreUnavailableException e -> {
+                LOG.warn("store unavailable, topic={} partition={} reason={}", topic, number, e.toString());
+                KafkaErrorDetails details = new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice());
+                yield e.getCause() instanceof StalePartitionHeadException
+                        ? details.named(ErrorName.PARTITION_DAMAGED)
+                        : details;
+            }
+            default -> {
+                LOG.error("unexpected failure, topic={} partition={}", topic, number, failure);
+                yield new KafkaErrorDetails(
+                        KafkaError.UNKNOWN_SERVER_ERROR,
+                        "The server failed unexpectedly. Your request is not the cause."
+                                + " The server log has the details.");
+            }
+        };
     }
 }

@@ -53,7 +53,10 @@ public final class PartitionHeadStore {
         this.listener = new AtomicReference<>((partition, head, origin) -> {});
     }
 
-    /** Creates a store that shares the cache and the listener of another one, but sends its calls through these items. */
+    /**
+     * Creates a store that shares the cache and the listener of {@code shared}, but sends its requests to
+     * {@code items}.
+     */
     public PartitionHeadStore(ItemStore items, PartitionHeadStore shared) {
         this.items = items;
         this.clock = shared.clock;
@@ -63,7 +66,9 @@ public final class PartitionHeadStore {
         this.listener = shared.listener;
     }
 
-    /** Learns of each head that was read or updated, after the head is cached. Must be fast, and must not throw. */
+    /**
+     * Is notified of each head that was read or updated, after the head is cached. Must be fast, and must not throw.
+     */
     @FunctionalInterface
     public interface Listener {
         /** @param head empty if the head is missing or damaged */
@@ -72,7 +77,7 @@ public final class PartitionHeadStore {
 
     /** How this process got a head. */
     public enum Origin {
-        /** From a read, or with the refusal of an update. */
+        /** The head was read, or was returned by an update whose condition failed. */
         READ,
         OWN_UPDATE,
         /** An update of a partition that has subscriptions. On AWS, DynamoDB Streams reports such an update. */
@@ -90,7 +95,10 @@ public final class PartitionHeadStore {
     /** The moment at which a request to the store began. */
     private record Moment(long logicalTime, long timeMs) {}
 
-    /** A local store returns the same item until it changes. So its head is decoded only once. */
+    /**
+     * A decoded head and the item that it came from. A local store returns the same item instance until the item
+     * changes, so the head needs to be decoded only once.
+     */
     private record Decoded(PartitionHead head, WeakReference<Item> source) {
         Decoded(ItemKey key, Item item) {
             this(PartitionHead.decode(key, item), new WeakReference<>(item));
@@ -169,7 +177,7 @@ public final class PartitionHeadStore {
         return cache.get(partition).map(Entry::cached);
     }
 
-    /** Returns the cached head with its time. */
+    /** Returns the cached head, together with the time at which it was requested. */
     public Optional<SeenHead> lastSeen(PartitionId partition) {
         return cache.get(partition).map(Entry::seen);
     }
@@ -214,7 +222,7 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Works like {@link #readAll(List)} at half the price, but the heads may be old. They are not cached, because a
+     * Works like {@link #readAll(List)} at half the price, but the heads may be stale. They are not cached, because a
      * cached head must include all writes that had completed before it was requested.
      */
     public Map<PartitionId, PartitionHead> pollAll(List<PartitionId> partitions) {
@@ -309,8 +317,8 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns the newer of two heads. Requests and replies overtake each other, so the head that was requested later
-     * can be the older one.
+     * Returns the newer of two heads. Requests and responses can overtake each other, so the head that was requested
+     * later can be the older one.
      */
     private static Entry newer(Entry cached, Entry received) {
         boolean isInOrder =
@@ -320,7 +328,7 @@ public final class PartitionHeadStore {
         return isAhead(earlier.head(), later.head()) ? new Entry(earlier.decoded(), later.requested()) : later;
     }
 
-    /** Compares offsets that never decrease. */
+    /** Returns whether {@code head} is provably newer than {@code other}, by comparing offsets that never decrease. */
     private static boolean isAhead(PartitionHead head, PartitionHead other) {
         return head.offsets().high() > other.offsets().high()
                 || head.offsets().low() > other.offsets().low()

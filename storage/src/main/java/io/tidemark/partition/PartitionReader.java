@@ -38,7 +38,7 @@ public final class PartitionReader {
         this.loader = loader;
     }
 
-    /** Returns whether reads need no round trip. */
+    /** Returns whether the objects are on this machine, so that reads need no network round trip. */
     public boolean isLocal() {
         return objects.isLocal();
     }
@@ -53,7 +53,10 @@ public final class PartitionReader {
                         .orElse(this)));
     }
 
-    /** Works like {@link #sharingDownloads}, with a reader that first looks into the early downloads of this request. */
+    /**
+     * Works like {@link #sharingDownloads}, but the request can also prefetch data with {@link EarlyDownloads}. The
+     * reader uses prefetched data before it asks the store.
+     */
     public <T> T downloadingEarly(
             int partitions, Sleeper sleeper, BiFunction<PartitionReader, EarlyDownloads, T> request) {
         return withWindows(partitions, sleeper, windows -> {
@@ -73,8 +76,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Reads the heads of up to {@link ItemStore#MAX_KEYS} partitions with one request. A partition may get no snapshot if
-     * its head is missing or damaged; {@link #read} then says which.
+     * Reads the heads of up to {@link ItemStore#MAX_KEYS} partitions with one request. A partition may get no snapshot
+     * if its head is missing or damaged; {@link #read} then says which.
      */
     public List<Optional<PartitionSnapshot>> snapshots(List<PartitionId> partitions) {
         if (partitions.size() == 1) {
@@ -87,8 +90,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Reads up to {@link ItemStore#MAX_KEYS} places together. Returns for each its first match, or empty if only a search
-     * can find it. Throws if one of them cannot be read.
+     * Reads up to {@link ItemStore#MAX_KEYS} batch locations together. Returns the first match for each, or empty if a
+     * search is needed to find it. Throws if one of them cannot be read.
      */
     public List<Optional<OffsetAndTimestamp>> matchesAt(List<Place> places, Executor executor) {
         return new PlaceReader(heads.items(), loader, executor).matchesAt(places);
@@ -102,8 +105,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Runs a query on a snapshot that the caller already has. Returns empty if its data is missing or damaged. Then the
-     * current head must decide, because that data may have been deleted since.
+     * Runs a query on a snapshot that the caller already has. Returns empty if its data is missing or damaged. The
+     * caller must then retry with the current head, because the data may just have been deleted.
      */
     public static <T> Optional<T> tryOnce(Supplier<T> query) {
         try {

@@ -37,7 +37,10 @@ public final class PartitionSnapshot {
     private final ItemStore items;
     private final BatchLoader loader;
 
-    /** The last query of the time index. A search that follows a useless {@link Place} does not repeat it. */
+    /**
+     * The last query of the time index. It is cached, so that a search does not repeat it when the {@link Place} had no
+     * match.
+     */
     private Optional<IndexQuery> lastIndexQuery = Optional.empty();
 
     private record IndexQuery(long timestampMs, Optional<TimeIndexEntry> entry) {}
@@ -87,7 +90,10 @@ public final class PartitionSnapshot {
         return AbortedTransactionList.read(items, partition, head, offset, offset);
     }
 
-    /** Works like {@link #abortedFrom} for a read from {@code end - 1}, which must be in the log, down to {@code from}. */
+    /**
+     * Works like {@link #abortedFrom}, for a backward read from {@code end - 1} down to {@code from}. The offset
+     * {@code end - 1} must be in the log.
+     */
     public AbortedTransactionList.Last abortedBelow(long from, long end, long expectedRecords) {
         return AbortedTransactionList.readLast(
                 items, partition, head, Math.max(from, logStartOffset()), end, expectedRecords);
@@ -120,7 +126,8 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Returns the age of the first batch from an offset on, as the items show it; empty if there is none, or it has no timestamp.
+     * Estimates the age of the first batch at or after an offset, from the items alone. Returns empty if there is no
+     * such batch, or if it has no timestamp.
      */
     public Optional<Duration> ageAt(long offset, Instant now) {
         long timestampMs = timeAt(Math.max(offset, logStartOffset()));
@@ -130,8 +137,9 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * A block can span a day, or months after a join. Its times count as evenly spread over its offsets. A batch that is
-     * not merged yet has its newest time. Otherwise a stream with some late records would keep the alarm of each reader on.
+     * Estimates the timestamp at an offset. A block of a segment can span a day, or even months after a join, so its
+     * timestamps are interpolated linearly over its offsets. For a batch that is not merged yet, the largest timestamp
+     * is used. Otherwise a few late records in a stream would keep the lag alarm of every reader active.
      */
     private long timeAt(long offset) {
         for (Iterator<SegmentOrPage> parts = LogIterator.of(items, partition, head, offset); parts.hasNext(); ) {
@@ -168,7 +176,9 @@ public final class PartitionSnapshot {
         return ranges(LogIterator.of(items, partition, head, from, end).expecting(0, expectedRecords), from);
     }
 
-    /** Works like {@link #batchRangesFrom}, but goes from the batch that contains {@code end - 1} down to {@code from}. */
+    /**
+     * Works like {@link #batchRangesFrom}, but goes from the batch that contains {@code end - 1} down to {@code from}.
+     */
     public QueryingIterator<BatchByteRange> batchRangesBackwards(long from, long end, long expectedRecords) {
         return ranges(new BackwardLogIterator(items, partition, head, from, end, expectedRecords), (unread, range) -> {
             if (range.baseOffset() < end) {
@@ -185,7 +195,9 @@ public final class PartitionSnapshot {
         });
     }
 
-    /** @param enqueue gets the ranges of each part in offset order, and adds those that are wanted to the queue */
+    /**
+     * @param enqueue receives the ranges of each segment or page in offset order, and adds the wanted ones to the queue
+     */
     private QueryingIterator<BatchByteRange> ranges(
             QueryingIterator<SegmentOrPage> parts, BiConsumer<Deque<BatchByteRange>, BatchByteRange> enqueue) {
         return new QueryingIterator<>() {
@@ -232,7 +244,8 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Returns the pages of offsets that are not merged, and a page for each reference of the tail.
+     * Returns the pages for a range of offsets that are not merged yet. Each reference in the tail is returned as a
+     * page of its own.
      *
      * @param needsAll whether the first query should load several hundred pages
      */
@@ -260,14 +273,15 @@ public final class PartitionSnapshot {
         return loader.objects();
     }
 
-    /** Returns whether {@link #read} takes this range from a remote table. */
+    /** Returns whether {@link #read} loads this range from DynamoDB, which stores small objects. */
     public boolean needsTable(BatchByteRange range) {
         return loader.needsTable(range);
     }
 
     /**
-     * Reads the batches of the ranges for a moment, and returns what {@code reader} finds in them. Waits while other
-     * threads hold large batches, because a request reads many partitions at once.
+     * Loads the batches of the ranges, and returns what {@code reader} finds in them. The reader must not keep the
+     * batches. This method waits for memory while other threads hold large batches, because one request can read many
+     * partitions at once.
      */
     public <T> T read(List<BatchByteRange> ranges, Function<List<StoredBatch>, T> reader) {
         return WorkMemory.PROCESS.call(BatchLoader.memoryBytes(ranges), () -> reader.apply(loader.load(ranges)));

@@ -16,29 +16,38 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The {@linkplain TimeSteps steps} of one partition, and the offsets of its head. Does no I/O. Not thread-safe.
+ * The in-memory time index of one partition, together with the offsets from its head. Does no I/O. Not thread-safe.
  *
- * <p>Each chunk of steps answers the times above its {@code aboveMs}, up to its last step. It needs no other chunk, so any
- * can be dropped. Records whose steps are unknown only raise {@code maxMs}, and so leave times between two chunks.
+ * <p>The entries are stored in chunks ({@link TimeSteps}). A chunk serves lookups for the timestamps above its
+ * {@code aboveMs}, up to that of its last entry. Chunks are independent of each other, so any of them can be evicted.
+ * Records whose entries are unknown only raise {@code maxMs}. That leaves a range of timestamps between two chunks for
+ * which the index has no result.
  */
 final class PartitionSteps {
-    /** A lookup decodes half a chunk on average. With one more step, a chunk still fits into 512 bytes. */
+    /**
+     * A chunk is full above this size. Chunks are small, because a lookup decodes half of one on average. With one more
+     * entry, a chunk still fits into 512 bytes.
+     */
     private static final int CHUNK_BYTES = 492;
 
     private final List<TimeSteps> chunks = new ArrayList<>();
     private long heapBytes = 256;
 
-    // No record below the offset "end" has a timestamp above maxMs. A step below firstOffset may have been removed.
+    // No record below the offset "end" has a timestamp above maxMs. An entry below firstOffset is invalid, because its
+    // record may have been removed.
     private long end;
     private long maxMs = SegmentOrPage.NO_TIMESTAMP;
     private long firstOffset;
 
-    // These never decrease, so heads can arrive in any order. "high" is -1 until the first one arrives.
+    // The log start offset, the high watermark and the last stable offset. They never decrease, so heads can arrive in
+    // any order. "high" is -1 until the first head arrives.
     private long low;
     private long high = -1;
     private long stable;
 
-    /** The writes to the head whose outcome is not known. Readers may have seen it already. */
+    /**
+     * The number of writes to the head whose outcome is not known here yet. Other readers may already see their effect.
+     */
     int openWrites;
 
     void see(PartitionHead head) {
@@ -48,15 +57,17 @@ final class PartitionSteps {
         dropBelow(low);
         advance(head, 0);
         if (head.offsets().high() == end && head.maxTimestampMs() < maxMs) {
-            // The largest timestamp is deleted. One from the year 2100 would keep all new records from being steps.
+            // The record with the largest timestamp has been deleted, so start over. Otherwise a deleted record from
+            // the year 2100 would keep all new records out of the index.
             keepNewest(0);
             maxMs = head.maxTimestampMs();
         }
     }
 
     /**
-     * Moves {@code end} over all that the head describes well enough. Stops at new batches, because their append will bring
-     * their steps, unless they lie below {@code unknownBelow}.
+     * Advances {@code end} as far as the head alone allows. Stops at a batch that raises the largest timestamp, because
+     * its entries are expected to arrive through {@link #append}. Batches below {@code unknownBelow} are not expected
+     * any more, and are skipped without entries.
      */
     private void advance(PartitionHead head, long unknownBelow) {
         if (end < head.offsets().sealed()) {
@@ -107,7 +118,10 @@ final class PartitionSteps {
         maxMs = timestampMs;
     }
 
-    /** Call this before a record below the offset can be removed. After {@code Long.MAX_VALUE}, no answer follows. */
+    /**
+     * Invalidates the entries below an offset. Call this before any record below that offset can be removed.
+     * {@code Long.MAX_VALUE} disables all further lookups in this instance.
+     */
     void dropBelow(long offset) {
         firstOffset = Math.max(firstOffset, offset);
         keepNewest(chunks.size() - countWhile(chunk -> chunk.last().offset() < firstOffset));
@@ -143,12 +157,15 @@ final class PartitionSteps {
         return canAnswer() ? Optional.of(view) : Optional.empty();
     }
 
-    /** Searches for the first chunk that fails a test which all older ones pass. */
+    /**
+     * Returns how many of the oldest chunks pass the test, by binary search. If a chunk passes it, all older chunks
+     * must pass it too.
+     */
     private int countWhile(Predicate<TimeSteps> test) {
         return -1 - Collections.binarySearch(chunks, new TimeSteps(0), (chunk, _) -> test.test(chunk) ? -1 : 1);
     }
 
-    /** Needs fewer bytes than {@link #heapBytes}. */
+    /** Writes the index to the buffer. This takes fewer bytes than {@link #heapBytes}. */
     void encode(ByteBuffer out) {
         out.putLong(end).putLong(maxMs).putLong(firstOffset).putInt(chunks.size());
         chunks.forEach(chunk -> chunk.encode(out));

@@ -15,35 +15,39 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The first batches of a partition that reach a time, as the head or the time index names them. No record before them
- * matches. So a match in them is the answer, if the log had these batches when its head was read.
+ * A batch location: the first batches of a partition that have a timestamp of at least {@code timestampMs}, according
+ * to the head or the time index. No earlier record matches. So a match in these batches is the result of the lookup,
+ * provided that they were part of the log when the head was read.
  *
  * @param segment present if the batches are in a segment. Only the segment's item can show that they are still current.
  */
 public record Place(
         PartitionSnapshot snapshot, long timestampMs, BatchByteRange range, Optional<Places.InSegment> segment) {
-    /** Returns the place for a time, with at most one query. Returns empty if only a search can tell. */
+    /**
+     * Returns the batch location for a timestamp, with at most one query. Returns empty if a search is needed instead.
+     */
     public static Optional<Place> find(PartitionSnapshot snapshot, long timestampMs) {
         PartitionHead head = snapshot.head();
         Optional<Place> place = timestampMs > head.timeIndex().maxTimestampMs()
                 ? among(head.tailWithOffsets(), snapshot, timestampMs)
                 : snapshot.indexEntry(timestampMs).flatMap(entry -> of(entry, snapshot, timestampMs));
-        // The entry can be newer than the head, and older than a deletion.
+        // The index entry can be newer than the head, or refer to deleted records. So the batches may be outside the
+        // log.
         return place.filter(found -> found.range.lastOffset() >= head.offsets().low()
                 && found.range.lastOffset() < head.offsets().high());
     }
 
     private static Optional<Place> of(TimeIndexEntry entry, PartitionSnapshot snapshot, long timestampMs) {
         PartitionHead.Offsets offsets = snapshot.head().offsets();
-        return entry.places().flatMap(places -> {
-            if (places instanceof Places.InPage page) {
-                // Only segments are compacted. So the head shows whether the log still had the batches of a page.
-                return among(page.withOffsets(entry.offset()), snapshot, timestampMs)
+        return entry.places().flatMap(places -> switch (places) {
+            // Only segments are compacted, so the batches of a page are current as long as they are not merged.
+            case Places.InPage page ->
+                among(page.withOffsets(entry.offset()), snapshot, timestampMs)
                         .filter(place -> place.range.baseOffset() >= offsets.merged());
-            }
-            // This only saves a useless read. `cleaned` moves after the objects are replaced.
-            return in((Places.InSegment) places, snapshot, timestampMs)
-                    .filter(place -> place.range.baseOffset() >= offsets.cleaned());
+            // This filter only saves a useless read. It cannot prove that the batches are current, because
+            // compaction advances the cleaned offset only after it has replaced the objects.
+            case Places.InSegment segment ->
+                in(segment, snapshot, timestampMs).filter(place -> place.range.baseOffset() >= offsets.cleaned());
         });
     }
 
@@ -85,7 +89,10 @@ public record Place(
                         .isPresent();
     }
 
-    /** Returns the first match in the batches of this place. There is none if it was deleted. */
+    /**
+     * Returns the first match in the batches that were read from this location. Returns empty if that record has been
+     * deleted.
+     */
     Optional<OffsetAndTimestamp> matchIn(List<StoredBatch> batches) {
         return snapshot.firstAtOrAfter(timestampMs, batches);
     }

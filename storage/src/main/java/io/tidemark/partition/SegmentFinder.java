@@ -36,7 +36,9 @@ public final class SegmentFinder {
             if (!segment.isReservation() && segment.swapped().isPresent()) {
                 break;
             }
-            segments += segment.isReservation() ? 0 : 1;
+            if (!segment.isReservation()) {
+                segments++;
+            }
         }
         return List.copyOf(found);
     }

@@ -145,7 +145,11 @@ public final class SharedWindows implements AutoCloseable {
 
     /** Those who wait for the window fail with it. A later read tries again. */
     private synchronized void fail(Download download, Throwable failure) {
-        if (download.content().completeExceptionally(failure) && windows.remove(download.range(), download)) {
+        boolean hasFailedNow = download.content().completeExceptionally(failure);
+        if (!hasFailedNow) {
+            return;
+        }
+        if (windows.remove(download.range(), download)) {
             release((long) download.range().length() + OVERHEAD_BYTES);
         }
     }

@@ -81,7 +81,10 @@ public final class SizeRoutingObjectStore extends ForwardingObjectStore {
     public boolean putIfAbsent(String key, Bytes content) {
         Optional<ItemKey> small = SmallObjectItem.key(key);
         objects.checkFreeSpace();
-        return small.isPresent() ? putItem(small.get(), content) : objects.putIfAbsent(key, content);
+        if (small.isPresent()) {
+            return putItem(small.get(), content);
+        }
+        return objects.putIfAbsent(key, content);
     }
 
     /**

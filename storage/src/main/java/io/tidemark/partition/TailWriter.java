@@ -148,7 +148,10 @@ public final class TailWriter {
         while (true) {
             // The tail may have grown meanwhile, or another process may have sealed it.
             PartitionHead newest = newest(partition, head);
-            if (newest.tail().size() < SEAL_LENGTH || !trySeal(partition, newest, keys, repeats)) {
+            if (newest.tail().size() < SEAL_LENGTH) {
+                return;
+            }
+            if (!trySeal(partition, newest, keys, repeats)) {
                 return;
             }
             spread(partition, head);

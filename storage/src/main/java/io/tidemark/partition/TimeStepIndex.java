@@ -23,6 +23,7 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +34,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Keeps the {@link PartitionSteps} of a store in memory, so that a lookup by time reads nothing. Thread-safe.
+ * The in-memory time index. It holds a {@link PartitionSteps} for each partition, so that a lookup by timestamp needs
+ * no read from the stores. Thread-safe.
  *
- * <p><b>Each write to the store must pass through this object,</b> so only a process that owns its store can use it. It
- * learns each head from the write that made it. It drops steps before it passes on a write that can remove their records.
+ * <p><b>Every write to the item store must pass through this object,</b> so only a process with exclusive use of its
+ * store can use it. The index learns each new head from the result of the write. Before it forwards a write that can
+ * remove records, it drops their entries.
  */
 public final class TimeStepIndex extends ForwardingItemStore {
     private static final int HINT_FORMAT = 1;
@@ -47,11 +50,13 @@ public final class TimeStepIndex extends ForwardingItemStore {
     private long usedBytes;
 
     /**
-     * What is known about a time in a partition.
+     * What the index knows about a timestamp in a partition.
      *
-     * @param match the first record at or after the time. If it is empty, there may still be one.
-     * @param isCurrent false while a write may have changed the values that follow
-     * @param isAboveAll whether no record reaches the time
+     * @param match the first record at or after the timestamp. If it is empty, such a record may still exist.
+     * @param isCurrent false if a write in flight may have changed {@code isAboveAll}, {@code low} or {@code end}
+     * @param isAboveAll whether the timestamp is known to be above those of all records
+     * @param low the log start offset
+     * @param end the high watermark, or the last stable offset for a READ_COMMITTED lookup
      */
     public record View(Optional<OffsetAndTimestamp> match, boolean isCurrent, boolean isAboveAll, long low, long end) {}
 
@@ -69,7 +74,11 @@ public final class TimeStepIndex extends ForwardingItemStore {
         return steps == null ? Optional.empty() : steps.view(timestampMs, readsCommitted);
     }
 
-    /** @param head a head that has the batch */
+    /**
+     * Adds the entries of a batch that was just appended.
+     *
+     * @param head a head that includes the batch
+     */
     public void appended(PartitionId partition, long baseOffset, ValidatedBatch batch, PartitionHead head) {
         change(partition, steps -> steps.append(baseOffset, batch, head));
     }
@@ -87,7 +96,9 @@ public final class TimeStepIndex extends ForwardingItemStore {
 
     @Override
     public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-        // Each change of a segment commits in this item first. Only a join, which replaces several, keeps each record.
+        // Every change of a segment is first committed in the partition's swap item. A join, which is the only swap
+        // that replaces several segments, keeps all records. Any other swap may remove some, so its entries are
+        // dropped.
         SwapItem.partitionOfSwap(key, item).ifPresent(partition -> {
             SwapItem.Swap swap = SwapItem.decode(partition, item).swap().orElseThrow();
             long end = swap.replaced().size() > 1 ? 0 : swap.result().lastOffset() + 1;
@@ -101,7 +112,11 @@ public final class TimeStepIndex extends ForwardingItemStore {
         return write(key, () -> super.delete(key, conditions), steps -> steps.dropBelow(ALL));
     }
 
-    /** @param before is called if the key is that of a head */
+    /**
+     * Performs a write. If it changes a head, also updates the index from the result.
+     *
+     * @param before is applied to the partition's index before a write to its head
+     */
     private ConditionalWriteResult<Item> write(
             ItemKey key, Supplier<ConditionalWriteResult<Item>> write, Consumer<PartitionSteps> before) {
         PartitionId partition = PartitionHead.partitionOf(key).orElse(null);
@@ -118,7 +133,7 @@ public final class TimeStepIndex extends ForwardingItemStore {
             });
             return result;
         } catch (StoreUnavailableException e) {
-            // After any other failure, the write stays open for ever, because it may still land.
+            // After any other failure, the write counts as in flight forever, because it may still be applied.
             if (e.effect() == StoreUnavailableException.Effect.NONE) {
                 change(partition, steps -> steps.openWrites--);
             }
@@ -140,37 +155,67 @@ public final class TimeStepIndex extends ForwardingItemStore {
 
     private synchronized void change(PartitionId partition, Consumer<PartitionSteps> change) {
         PartitionSteps steps = partitions.remove(partition);
-        usedBytes -= steps == null ? 0 : steps.heapBytes();
-        steps = steps == null ? new PartitionSteps() : steps;
+        if (steps == null) {
+            steps = new PartitionSteps();
+        } else {
+            usedBytes -= steps.heapBytes();
+        }
         change.accept(steps);
         keep(partition, steps);
     }
 
+    /** Puts a partition into the index, unless it has nothing to remember. Then enforces the memory limit. */
     private void keep(PartitionId partition, PartitionSteps steps) {
         if (steps.canAnswer() || steps.openWrites > 0) {
             partitions.put(partition, steps);
             usedBytes += steps.heapBytes();
         }
-        // The partitions with the most steps lose their oldest, so a busy topic does not push out a quiet one.
-        long goalBytes = usedBytes > memory.limitBytes() ? memory.limitBytes() * 15 / 16 : usedBytes;
-        var all = partitions.values();
-        for (int kept = Integer.MAX_VALUE; kept > 0 && usedBytes > goalBytes; ) {
-            kept = all.stream().mapToInt(PartitionSteps::chunkCount).max().orElse(0) * 15 / 16;
-            for (var each = all.iterator(); each.hasNext() && usedBytes > goalBytes; ) {
-                PartitionSteps other = each.next();
-                usedBytes -= other.heapBytes();
-                other.keepNewest(kept);
-                if (kept == 0 && other.openWrites == 0) {
-                    each.remove();
-                } else {
-                    usedBytes += other.heapBytes();
-                }
-            }
+        if (usedBytes > memory.limitBytes()) {
+            shrinkTo(memory.limitBytes() * 15 / 16);
         }
         memory.add(usedBytes - memory.usedBytes());
     }
 
-    /** Returns a hint for the next process: the steps and the fingerprint of each partition, and a CRC-32C. */
+    /**
+     * Evicts entries until the index needs at most {@code goalBytes}, or nothing more can be evicted. The partitions
+     * with the most entries lose their oldest ones first, so that a busy topic does not push out a quiet one.
+     */
+    private void shrinkTo(long goalBytes) {
+        while (usedBytes > goalBytes) {
+            int mostChunks = partitions.values().stream()
+                    .mapToInt(PartitionSteps::chunkCount)
+                    .max()
+                    .orElse(0);
+            int maxChunks = mostChunks * 15 / 16;
+            limitChunks(maxChunks, goalBytes);
+            if (maxChunks == 0) {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Cuts one partition after another to its newest {@code maxChunks} chunks, until the goal is reached. A limit of 0
+     * removes the whole partition from the index, unless a write to its head is in flight.
+     */
+    private void limitChunks(int maxChunks, long goalBytes) {
+        Iterator<PartitionSteps> leastRecentFirst = partitions.values().iterator();
+        while (leastRecentFirst.hasNext() && usedBytes > goalBytes) {
+            PartitionSteps steps = leastRecentFirst.next();
+            usedBytes -= steps.heapBytes();
+            steps.keepNewest(maxChunks);
+            if (maxChunks == 0 && steps.openWrites == 0) {
+                leastRecentFirst.remove();
+            } else {
+                usedBytes += steps.heapBytes();
+            }
+        }
+    }
+
+    /**
+     * Serializes the index, so that the next process can {@link #load} it. The result contains the entries and a
+     * fingerprint for each partition, and ends with a CRC-32C.
+     */
     public synchronized Bytes save() {
         byte[] hint = new byte[Math.toIntExact(usedBytes + 8)];
         ByteBuffer out = ByteBuffer.wrap(hint).putInt(HINT_FORMAT);
@@ -183,7 +228,10 @@ public final class TimeStepIndex extends ForwardingItemStore {
         return Bytes.wrap(hint).slice(0, out.position());
     }
 
-    /** Takes the steps of each partition that is as it was at {@link #save}. Call it before the first write. */
+    /**
+     * Loads the saved entries of each partition that has not changed since {@link #save}. Call this before the first
+     * write.
+     */
     public synchronized void load(Bytes hint) {
         int size = hint.size() - Integer.BYTES;
         ByteBuffer in = hint.asByteBuffer();
@@ -202,7 +250,10 @@ public final class TimeStepIndex extends ForwardingItemStore {
         }
     }
 
-    /** The head does not show each change of a segment, such as a second repair. But the item of the swaps does. */
+    /**
+     * Returns a hash that changes whenever the partition does. It covers the swap item as well as the head, because
+     * some changes of a segment, such as a second repair, leave the head unchanged.
+     */
     private long fingerprint(PartitionId partition) {
         Fingerprint fingerprint = new Fingerprint();
         getAll(Set.of(PartitionHead.key(partition), CompactionCursor.key(partition)))

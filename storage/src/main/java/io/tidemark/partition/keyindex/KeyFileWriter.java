@@ -48,7 +48,9 @@ public record KeyFileWriter(ObjectStore objects, PartitionId partition, ObjectId
         while (chunk.hasRemaining()) {
             int lowest = 0;
             for (int i = 1; i < heads.length; i++) {
-                lowest = Long.compareUnsigned(heads[i], heads[lowest]) < 0 ? i : lowest;
+                if (Long.compareUnsigned(heads[i], heads[lowest]) < 0) {
+                    lowest = i;
+                }
             }
             if (heads[lowest] == END) {
                 break;

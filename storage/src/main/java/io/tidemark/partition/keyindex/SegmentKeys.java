@@ -104,7 +104,9 @@ public final class SegmentKeys {
             for (long hash : hashes) {
                 entries[count++] = KeyFile.entry(hash, offset);
             }
-            end = count >= maxEntries ? offset + 1 : end;
+            if (count >= maxEntries) {
+                end = offset + 1;
+            }
         }
         return offset + 1 < end;
     }
