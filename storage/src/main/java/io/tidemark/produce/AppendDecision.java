@@ -41,7 +41,7 @@ sealed interface AppendDecision {
     KafkaErrorDetails OTHER_LEADER = new KafkaErrorDetails(
             KafkaError.FENCED_LEADER_EPOCH, "Another server leads this partition now. Nothing was appended.");
 
-    /** The batch's {@link ConditionCheck} has the details. */
+    /** The condition of a conditional write is false. The batch's {@link ConditionCheck} has the details. */
     KafkaErrorDetails CONDITION_UNMET =
             new KafkaErrorDetails(KafkaError.INVALID_REQUEST, "The check of the condition has refused the batch.");
 
@@ -103,7 +103,7 @@ sealed interface AppendDecision {
         NEW_OBJECT,
         /** Move idle producers from the head to separate items, because the head has reached its producer limit. */
         FEWER_PRODUCERS,
-        /** Go on with the batch's {@link ConditionCheck}, because it has not reached the high watermark of this head. */
+        /** Continue the batch's {@link ConditionCheck}, because it has not reached the high watermark of this head. */
         CHECKED_CONDITION
     }
 
@@ -113,7 +113,7 @@ sealed interface AppendDecision {
      * such a decision.
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
-        // The condition comes last. Otherwise a repeated request would conflict with its own records.
+        // The condition is checked last. Otherwise a retried request would conflict with its own records.
         AppendDecision decision = decideWithoutCondition(seen, batch);
         if (!(decision instanceof Append) || batch.condition().isEmpty()) {
             return decision;
@@ -144,26 +144,40 @@ sealed interface AppendDecision {
             return Prerequisite.OFFLOADED_STATE;
         }
         Optional<ProducerState> known = inHead.isPresent() ? inHead : batch.offloadedState();
-        SequenceRules.Verdict verdict = judge(known, idAndSequence.get(), batch, head);
-        if (verdict instanceof SequenceRules.Verdict.Next next) {
-            AppendDecision decision = append(next, inHead, seen, batch);
-            return decision == Prerequisite.FEWER_PRODUCERS && !seen.isNewerThan(batch.staleUntil())
-                    ? Prerequisite.NEWER_HEAD
-                    : decision;
-        }
-        if (waitsForLastTransaction(verdict, batch, head)) {
-            return Prerequisite.TRANSACTION;
-        }
+        return switch (judge(known, idAndSequence.get(), batch, head)) {
+            case SequenceRules.Verdict.Next next -> {
+                AppendDecision decision = append(next, inHead, seen, batch);
+                yield decision == Prerequisite.FEWER_PRODUCERS && !seen.isNewerThan(batch.staleUntil())
+                        ? Prerequisite.NEWER_HEAD
+                        : decision;
+            }
+            case SequenceRules.Verdict.AlreadyAppended duplicate ->
+                confirm(new Duplicate(duplicate.baseOffset()), known, inHead, seen, batch);
+            case SequenceRules.Verdict.InvalidBatch invalid
+            when waitsForLastTransaction(invalid, batch, head) -> Prerequisite.TRANSACTION;
+            case SequenceRules.Verdict.InvalidBatch invalid ->
+                confirm(new Reject(invalid.details()), known, inHead, seen, batch);
+        };
+    }
+
+    /**
+     * Returns the given decision not to append a batch, with two exceptions: the head may be stale, or the batch may be
+     * a new one that {@linkplain #reuse reuses} a sequence number.
+     */
+    private static AppendDecision confirm(
+            AppendDecision notAppended,
+            Optional<ProducerState> known,
+            Optional<ProducerState> inHead,
+            CachedHead seen,
+            PendingBatch batch) {
         if (!seen.isNewerThan(batch.staleUntil())) {
             return Prerequisite.NEWER_HEAD;
         }
-        Optional<SequenceRules.Verdict.Next> reuse = known.flatMap(state -> reuse(state, batch, head));
+        Optional<SequenceRules.Verdict.Next> reuse = known.flatMap(state -> reuse(state, batch, seen.head()));
         if (reuse.isPresent()) {
             return batch.isSentAgain() ? append(reuse.get(), inHead, seen, batch) : new Reject(USED_SEQUENCE);
         }
-        return verdict instanceof SequenceRules.Verdict.AlreadyAppended duplicate
-                ? new Duplicate(duplicate.baseOffset())
-                : new Reject(((SequenceRules.Verdict.InvalidBatch) verdict).details());
+        return notAppended;
     }
 
     private static SequenceRules.Verdict judge(
@@ -212,11 +226,10 @@ sealed interface AppendDecision {
      * The coordinator must write the marker of that transaction first.
      */
     private static boolean waitsForLastTransaction(
-            SequenceRules.Verdict verdict, PendingBatch batch, PartitionHead head) {
+            SequenceRules.Verdict.InvalidBatch invalid, PendingBatch batch, PartitionHead head) {
         return batch.content().transactional()
                 && batch.confirmedTransaction(head).isEmpty()
-                && verdict instanceof SequenceRules.Verdict.InvalidBatch refused
-                && refused.details().error() == KafkaError.CONCURRENT_TRANSACTIONS;
+                && invalid.details().error() == KafkaError.CONCURRENT_TRANSACTIONS;
     }
 
     private static AppendDecision append(

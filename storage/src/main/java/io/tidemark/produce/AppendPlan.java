@@ -87,8 +87,9 @@ final class AppendPlan {
 
     /** Returns whether this batch, and all batches after it, must wait for the next update. */
     boolean isFullFor(PendingBatch batch) {
-        // After a lost reply, the first reference shows whether the update has applied. If an earlier update may have
-        // appended that batch, it shows nothing about other batches.
+        // After a lost response, the log is searched for the update's first reference to see whether the update was
+        // applied. If an earlier update may have appended that same batch, finding it proves nothing about other
+        // batches. So such a batch gets an update of its own.
         boolean mustStayAlone = !batches.isEmpty() && batches.get(0).isOutcomeUnknown();
         boolean isNewProducer =
                 batch.content().producer().isPresent() && newestOf(batch).isEmpty();
@@ -177,7 +178,8 @@ final class AppendPlan {
         if (needsExactOffsets || batches.get(0).condition().isPresent()) {
             // This update appends several batches of one producer, and stores their offsets in the producer's state.
             // The offsets come from the cached high watermark. So the update must fail if another append comes first.
-            // So must that of a batch with a condition, which is alone, and is checked only up to this high watermark.
+            // The same applies to a conditional write, which is the only batch of its update. Its condition has been
+            // checked only up to this high watermark.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
         // Only one server, the leader, may append to a partition of an internal topic. Make the update fail if the

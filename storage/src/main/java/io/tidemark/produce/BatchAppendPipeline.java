@@ -113,7 +113,8 @@ final class BatchAppendPipeline {
         checkProducers(batches);
         refuseReusedKeys(batches);
         List<PendingBatch> accepted = unanswered(batches);
-        // The commits of several partitions read their heads side by side anyway.
+        // The head is prefetched during the upload only for a single batch. With several partitions, the commits read
+        // their heads in parallel anyway.
         if (accepted.size() == 1) {
             firstWrite.run(
                     FirstWrite.Stage.UPLOAD,
@@ -131,8 +132,8 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Takes a batch with a condition through all stages on this thread, until it has a result. It joins no flush, because
-     * the other batches there would wait for its check.
+     * Takes the batch of a conditional write through all stages on this thread, until it has a result. It does not join
+     * a flush, because the other batches of that flush would have to wait while its condition is checked.
      */
     void appendOnCondition(PendingBatch batch, ConditionCheck condition) {
         batch.setCondition(condition);
@@ -144,7 +145,10 @@ final class BatchAppendPipeline {
         });
     }
 
-    /** If one partition knows that a request reuses an idempotency key, its other partitions refuse it too. */
+    /**
+     * If one partition has rejected a request for reusing an idempotency key, rejects the request's batches for all
+     * other partitions too.
+     */
     private static void refuseReusedKeys(List<PendingBatch> batches) {
         ResultOrError<BatchAppendResult> refusal = ResultOrError.failure(IdempotencyKey.REUSED);
         Set<Optional<ProducerIdAndSequence>> refused = batches.stream()
@@ -184,7 +188,10 @@ final class BatchAppendPipeline {
         });
     }
 
-    /** Most batches need no store call before their upload, and so no other thread. */
+    /**
+     * Returns whether the cached head already allows the append. That is true for most batches, which then need neither
+     * a store call nor another thread before their upload.
+     */
     private boolean fitsCachedHead(PendingBatch batch) {
         return heads.cached(batch.partition())
                 .filter(seen -> AppendDecision.decide(seen, batch) instanceof AppendDecision.Append)
@@ -197,7 +204,8 @@ final class BatchAppendPipeline {
             try {
                 prepare(batch).ifPresent(begun::add);
             } catch (StoreUnavailableException e) {
-                // The commit checks the batch again. There, its pauses delay no other partition.
+                // Throttling can be ignored here, because the commit checks the batch again. Backing off there delays
+                // no other partition.
                 if (!ThrottlingRetry.wasRefused(e)) {
                     throw e;
                 }
@@ -229,7 +237,8 @@ final class BatchAppendPipeline {
             if (decision != Prerequisite.CHECKED_CONDITION) {
                 follow(decision, seen.get().head(), batch);
             } else if (batch.condition().orElseThrow().checkPart(seen.get().head())) {
-                // The head of a busy partition has moved again. The appender checks that rest in the partition's turn.
+                // The condition holds up to this head, but a busy partition already has newer records. The appender
+                // checks those while the other appends of this process wait.
                 return Optional.empty();
             }
         }
@@ -281,11 +290,10 @@ final class BatchAppendPipeline {
                         first.transactionalId().orElseThrow(), first.producerEpoch(), found, first.addsPartitions()));
         long logicalTime = heads.nextLogicalTime();
         for (UnconfirmedTransaction begun : partitions) {
-            if (answer instanceof ResultOrError.Success<ProducerAndTransactionNumber> success) {
-                begun.batch().transactionConfirmed(success.value(), begun.head(), logicalTime);
-            } else {
-                KafkaErrorDetails refusal = ((ResultOrError.Failure<ProducerAndTransactionNumber>) answer).details();
-                begun.batch().answer(ResultOrError.failure(refusal));
+            switch (answer) {
+                case ResultOrError.Success(var transaction) ->
+                    begun.batch().transactionConfirmed(transaction, begun.head(), logicalTime);
+                case ResultOrError.Failure(var details) -> begun.batch().answer(ResultOrError.failure(details));
             }
         }
     }

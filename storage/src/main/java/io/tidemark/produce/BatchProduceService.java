@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * <p>Thread-safe.
  */
 public final class BatchProduceService {
-    /** The objects and the text of one entry in a list of invalid records. */
+    /** The estimated heap size of one entry in a list of invalid records, including its message. */
     private static final int RECORD_ERROR_BYTES = 256;
 
     /** The value checks of a process without a schema registry. They refuse every value. */
@@ -93,20 +93,23 @@ public final class BatchProduceService {
 
     /**
      * Validates several requests that a client has sent without waiting for responses. Queues their batches, so that
-     * they keep their order. Starts no flush yet, unless they lack memory.
+     * they keep their order. Starts no flush yet, unless the batches do not all fit into memory.
      *
      * @param source identifies the client, for example by its connection
      * @return a supplier that appends the batches. Always call it.
      */
     public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
-        // The caller may begin more requests before it appends these. So they must hold no memory that others wait for.
+        // The caller may begin more requests before it appends these. So their memory is released when this method
+        // returns. Otherwise a later request could wait for it forever.
         return start(requests, Optional.of(source), append -> append);
     }
 
     /**
-     * Appends all {@linkplain RequestValidation parts} but the last one, which it only queues.
+     * Validates the requests in {@linkplain RequestValidation parts} that fit into memory. Appends each part except the
+     * last one, which is only queued.
      *
-     * @param finish gets a supplier that appends the last part, and returns all results. The memory is held until it ends.
+     * @param finish receives a supplier that appends the last part and returns all results. The memory of the last part
+     *     stays reserved until {@code finish} returns.
      */
     private <T> T start(
             List<ProduceRequest> requests,
@@ -150,7 +153,10 @@ public final class BatchProduceService {
         return List.of(growth.budget(), recordErrors);
     }
 
-    /** Runs the read of a topic. The first write of a process needs the layout too, and waits for both at once. */
+    /**
+     * Runs {@code read}, which reads a topic. The first write of a process also needs the store's layout version, so
+     * that is read in parallel.
+     */
     <T> T besideLayout(Supplier<T> read) {
         return pipeline.besideLayout(read);
     }
@@ -163,7 +169,10 @@ public final class BatchProduceService {
         return queue;
     }
 
-    /** Returns false if the topic cannot be read. */
+    /**
+     * Returns whether the topic is configured to commit without waiting for the commit interval; false if the topic
+     * cannot be read.
+     */
     boolean isCommitImmediate(TopicName name) {
         return PartitionErrorConverter.guard(name, () -> partitions.topic(name, List.of()))
                         instanceof ResultOrError.Success<Topic> found
@@ -175,7 +184,7 @@ public final class BatchProduceService {
     }
 
     /**
-     * Returns what checks the batches, without storing anything.
+     * Returns a validation of the request's batches. It stores nothing.
      *
      * @param answered completes when the results are no longer in memory
      */
@@ -197,7 +206,7 @@ public final class BatchProduceService {
     }
 
     private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {
-        // A batch of 2 KB can unpack to 64 MiB, and a request can have thousands.
+        // A batch of 2 KB can decompress to 64 MiB, and a request can have thousands.
         if (request.batches().size() > 1) {
             CpuBudget.check("Send the batches with this error again.");
         }
@@ -211,7 +220,10 @@ public final class BatchProduceService {
                 .map(content -> accept(batch.partition(), found, content, client)));
     }
 
-    /** Drops the list of invalid records if it finds no memory. A request can have thousands of such lists. */
+    /**
+     * Reserves memory for a batch's list of invalid records, and drops the list if no memory is free. A request can
+     * have thousands of such lists.
+     */
     private ResultOrError<PendingBatch> countRecordErrors(
             ResultOrError<PendingBatch> checked, CompletableFuture<?> answered) {
         if (checked instanceof ResultOrError.Failure<PendingBatch> refused) {
@@ -225,7 +237,7 @@ public final class BatchProduceService {
         return checked;
     }
 
-    /** Returns the work of appending a batch that has passed all checks. */
+    /** Returns the pending append for a batch that has passed all checks. */
     PendingBatch accept(
             TopicPartition name, ResolvedPartition found, ValidatedBatch content, PendingBatch.Client client) {
         retentionWarnings.check(found.topic(), content);

@@ -183,6 +183,6 @@ public record ErasureService(
                 stored.in(State.ERASED).size(),
                 stored.in(State.FAILED).size(),
                 stored.orders().get(0).orderedMs(),
-                Optional.of(sound.stream().map(Order::offset).toList()).filter(any -> withOffsets));
+                withOffsets ? Optional.of(sound.stream().map(Order::offset).toList()) : Optional.empty());
     }
 }

@@ -46,7 +46,9 @@ final class FailedBatches {
         for (Object partition : List.of(batch.partition(), batch.name())) {
             endOf(partition, batch.content().bytes()).ifPresent(errors::remove);
             Optional<End> previous = batch.content().producer().map(first -> new End(partition, first));
-            error = error.isPresent() ? error : previous.flatMap(errors::get);
+            if (error.isEmpty()) {
+                error = previous.flatMap(errors::get);
+            }
             previous.ifPresent(errors::remove);
         }
         return error;

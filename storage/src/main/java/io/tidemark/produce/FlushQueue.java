@@ -31,26 +31,35 @@ import org.slf4j.LoggerFactory;
  * Groups the batches of all requests of this process into flushes. A flush stores its batches in one object, and
  * appends them with one head update for each partition. Thread-safe.
  *
- * <p>A batch waits until its partition is <i>due</i> and an upload is free. A flush takes the batches of a partition in
- * arrival order. So a batch never waits for a predecessor that is still in the queue.
+ * <p>A batch waits until its partition is <i>due</i> and another upload may start. A flush takes the batches of a
+ * partition in arrival order. So a batch never waits for a predecessor that is still in the queue.
  *
- * <p>The queue has no thread and no clock. A thread that waits for its request runs the flush itself, which is all that
- * a function needs. The requests of an {@link IntervalWriter} bring the threads for their flushes.
+ * <p>The queue has no thread and no clock. A thread that waits for its request runs the flush itself, which is
+ * sufficient on Lambda. On a server, the requests of the {@link IntervalWriter} have no waiting thread, and provide an
+ * executor for their flushes instead.
  */
 final class FlushQueue implements FlushSchedule.Queue {
     /** A flush takes at most this many bytes, or one larger batch. */
     static final int MAX_FLUSH_BYTES = 8 << 20;
 
-    /** If so many bytes wait, all are due. Each such early flush costs an update of each busy partition. */
+    /**
+     * When this many bytes are waiting, all partitions become due. The limit is high, because each such early flush
+     * costs a head update for every busy partition.
+     */
     static final long MAX_WAITING_BYTES = Math.max(MAX_FLUSH_BYTES, HeapShare.WAITING_BATCHES.bytes());
 
-    /** Uploads that may run at once. If none is free, more requests share the next object. */
+    /**
+     * Maximum number of concurrent uploads. While the limit is reached, requests accumulate and share the next object.
+     */
     private static final int MAX_UPLOADS = 3;
 
-    /** The same while a whole object waits. It could not grow by waiting. */
+    /**
+     * Maximum number of concurrent uploads while enough bytes wait to fill an object. More waiting would not make that
+     * object larger.
+     */
     private static final int MAX_FULL_UPLOADS = 8;
 
-    /** On a local disk, the time to store such a batch is that of the sync. */
+    /** Up to this size, the time to store a batch on a local disk is dominated by the fsync. */
     private static final int SMALL_BATCH_BYTES = 4 << 10;
 
     /** The order of the partitions in an object. A merge reads neighbouring partitions with one request. */
@@ -83,10 +92,10 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** The {@link IntervalWriter} of this process. */
     interface Server {
-        /** Returns what a write to an internal topic must wait for, before it starts a flush of its own. */
+        /** Returns a future that a write to an internal topic must wait for before it starts its own flush. */
         CompletableFuture<?> hold(QueuedRequest request);
 
-        /** Notes a flush that neither memory nor an HTTP request has caused. Must not block. */
+        /** Reports a flush, unless it was forced by the memory limit or contains an HTTP request. Must not block. */
         void flushed(List<PendingBatch> batches);
     }
 
@@ -99,7 +108,10 @@ final class FlushQueue implements FlushSchedule.Queue {
      */
     private record Caller(QueuedRequest request, CompletableFuture<Boolean> turn) {}
 
-    /** @param isLocal whether objects are on a local disk. It gets one upload, so that more requests share a sync. */
+    /**
+     * @param isLocal whether objects are on a local disk. Only one upload then runs at a time, so that more requests
+     *     share an fsync.
+     */
     FlushQueue(
             BatchAppendPipeline pipeline,
             FailedBatches failed,
@@ -134,7 +146,9 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** Flushes the partitions of a queued request as soon as possible, and returns its results. */
     List<ResultOrError<BatchAppendResult>> await(QueuedRequest request) {
-        server.filter(any -> request.isInternal()).ifPresent(writer -> await(writer.hold(request)));
+        if (request.isInternal()) {
+            server.ifPresent(writer -> await(writer.hold(request)));
+        }
         while (awaitTurn(request)) {
             flush();
         }
@@ -188,14 +202,14 @@ final class FlushQueue implements FlushSchedule.Queue {
         return isThrottled.getAndSet(false);
     }
 
-    /** Runs a flush on this thread, if one is due and an upload is free. */
+    /** Runs a flush on this thread, if one is due and another upload may start. */
     void flushIfDue() {
         if (reserveUpload()) {
             flush();
         }
     }
 
-    /** Starts a flush on another thread, if one is due and an upload is free. */
+    /** Starts a flush on another thread, if one is due and another upload may start. */
     void startFlushIfDue() {
         Optional<Caller> caller;
         Optional<Executor> threads;
@@ -239,7 +253,10 @@ final class FlushQueue implements FlushSchedule.Queue {
         return !callers.isEmpty();
     }
 
-    /** If this returns true, some thread must call {@link #flush}. */
+    /**
+     * Reserves an upload for the next flush, if one can start now. If this returns true, some thread must call
+     * {@link #flush}.
+     */
     private synchronized boolean reserveUpload() {
         if (isStarting || uploads >= maxUploads() || (gathering.containsAll(due) && waitingBytes < MAX_WAITING_BYTES)) {
             return false;
@@ -308,7 +325,9 @@ final class FlushQueue implements FlushSchedule.Queue {
             }
         });
         isStarting = false;
-        server.filter(any -> !lacksMemory).ifPresent(writer -> report(taken.values(), writer));
+        if (!lacksMemory) {
+            server.ifPresent(writer -> report(taken.values(), writer));
+        }
         return List.copyOf(taken.values());
     }
 
@@ -322,8 +341,9 @@ final class FlushQueue implements FlushSchedule.Queue {
     }
 
     /**
-     * Returns whether the partition's next batches should wait for the head update of these, and then share one upload.
-     * Their own update would wait for it anyway. Ordered batches are excluded, because they can wait for other batches.
+     * Returns whether the partition's next batches should wait until the head update for these entries has finished, so
+     * that they share one upload. This delays nothing, because their own head update would have to wait for it anyway.
+     * It does not apply to batches that must keep an order, because those may be waiting for other batches.
      */
     private boolean gathersBehind(List<Entry> entries) {
         return isLocal
@@ -370,8 +390,8 @@ final class FlushQueue implements FlushSchedule.Queue {
             startFlushIfDue();
         }
         if (mustRefuseWaitingBatch(partition)) {
-            // The client sends its failed batch again soon. If the batches behind it still waited then, the retry would
-            // queue behind them and fail too, again and again.
+            // The client will soon retry its failed batch. If the batches behind it were still waiting at that point,
+            // the retry would queue behind them and fail too, again and again.
             makeDue(partition);
             startFlushIfDue();
         }

@@ -39,7 +39,7 @@ final class GroupCommitAppender {
     /** Maximum number of failed store calls while appending one group of batches. */
     static final int MAX_FAILURES = 6;
 
-    /** Maximum number of attempts in a row to update the head that finish no batch of a group. */
+    /** Maximum number of consecutive attempts to update the head in which no batch of the group gets an outcome. */
     private static final int MAX_ROUNDS = 200;
 
     private static final int MAX_CACHED_PARTITIONS = 1_000;
@@ -115,7 +115,10 @@ final class GroupCommitAppender {
                 .run(batches);
     }
 
-    /** A batch with a condition fills a group. So no neighbour gets between its check and its append. */
+    /**
+     * Returns how much of a group's capacity the batches use. A conditional write fills a whole group, so that no other
+     * batch is appended between its check and its append.
+     */
     private static int sizeInGroup(List<PendingBatch> batches) {
         return batches.get(0).condition().isPresent() ? MAX_GROUP : batches.size();
     }
@@ -209,9 +212,10 @@ final class GroupCommitAppender {
         }
 
         /**
-         * Checks what was appended while the batch waited for its turn. No append of this process can overtake it now,
-         * because they all wait. For the same reason it gets only one part: if another process has overtaken it, or the
-         * part does not reach the end, it goes on outside the turn.
+         * Checks the condition of a conditional write against the records that were appended while it was waiting. All
+         * other appends of this process to the partition are blocked now, so none of them can overtake it. To keep them
+         * from waiting long, only one part of the log is checked here. If that part does not reach the high watermark,
+         * or if another process has appended first, the check continues outside the group commit.
          */
         private void checkLastPart(PendingBatch batch, ConditionCheck condition, CachedHead head) {
             if (conflicts == 0

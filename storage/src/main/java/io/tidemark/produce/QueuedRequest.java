@@ -79,7 +79,8 @@ final class QueuedRequest {
         Optional<Throwable> first;
         synchronized (this) {
             failure = failure.or(() -> thrown);
-            if (--unfinished > 0) {
+            unfinished--;
+            if (unfinished > 0) {
                 return;
             }
             first = failure;

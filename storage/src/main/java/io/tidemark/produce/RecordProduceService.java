@@ -81,10 +81,11 @@ public final class RecordProduceService {
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
                 new TopicPartition(request.topic(), anyPartition),
                 () -> append.besideLayout(() -> partitions.topic(request.topic(), named)));
-        if (topic instanceof ResultOrError.Failure<Topic> refused) {
-            return Collections.nCopies(request.records().size(), ResultOrError.failure(refused.details()));
-        }
-        return produce(request, ((ResultOrError.Success<Topic>) topic).value(), onInvalid);
+        return switch (topic) {
+            case ResultOrError.Success(var found) -> produce(request, found, onInvalid);
+            case ResultOrError.Failure(var details) ->
+                Collections.nCopies(request.records().size(), ResultOrError.failure(details));
+        };
     }
 
     List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request, Topic topic, OnInvalid onInvalid) {
@@ -212,10 +213,9 @@ public final class RecordProduceService {
             PartitionRecords group, ResultOrError<PendingBatch> pending, ResultOrError<BatchAppendResult> produced) {
         ResultOrError<IntFunction<RecordAppendResult>> results =
                 produced.then(stored -> pending.then(batch -> results(batch, stored, group.part())));
-        if (results instanceof ResultOrError.Failure<?> failure) {
-            group.failed(failure.details());
-        } else {
-            group.stored(((ResultOrError.Success<IntFunction<RecordAppendResult>>) results).value());
+        switch (results) {
+            case ResultOrError.Success(var byRecord) -> group.stored(byRecord);
+            case ResultOrError.Failure(var details) -> group.failed(details);
         }
     }
 
@@ -316,8 +316,11 @@ public final class RecordProduceService {
         // until none is left. Skip this for a batch that must succeed or fail as a whole.
         while (prepared instanceof ResultOrError.Failure<ValidatedBatch> refused
                 && onInvalid == OnInvalid.APPEND_OTHERS
-                && !group.isOneBatch()
-                && group.rejectInvalid(refused.details())) {
+                && !group.isOneBatch()) {
+            boolean hasRejected = group.rejectInvalid(refused.details());
+            if (!hasRejected) {
+                break;
+            }
             prepared = writePart(request, topic, group);
         }
         return prepared instanceof ResultOrError.Failure<ValidatedBatch> refused

@@ -41,9 +41,13 @@ public final class RetentionWarnings {
     /** Logs a batch whose records are all too old. Kafka's protocol has no field for a warning. */
     void check(Topic topic, ValidatedBatch batch) {
         long nowMs = clock.millis();
-        forTimestamp(topic, batch.logAppendTimeMs().orElse(batch.maxTimestampMs()), nowMs)
-                .filter(warning -> isDue(topic.id(), nowMs))
-                .ifPresent(warning -> LOG.warn("Topic {} is getting old records. {}", topic.name(), warning));
+        Optional<String> warning = forTimestamp(topic, batch.logAppendTimeMs().orElse(batch.maxTimestampMs()), nowMs);
+        if (warning.isEmpty()) {
+            return;
+        }
+        if (isDue(topic.id(), nowMs)) {
+            LOG.warn("Topic {} is getting old records. {}", topic.name(), warning.get());
+        }
     }
 
     private synchronized boolean isDue(TopicId topic, long nowMs) {

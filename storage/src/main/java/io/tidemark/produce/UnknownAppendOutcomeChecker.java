@@ -137,7 +137,10 @@ final class UnknownAppendOutcomeChecker {
         return searchedTo <= from ? new Result.NotAppended() : new Result.Unclear();
     }
 
-    /** Compares only where the bytes begin. The other fields depend on the layout, and on the length of a run. */
+    /**
+     * Searches for the reference by its object and position. The other fields are not compared, because they depend on
+     * the layout and on the length of a run.
+     */
     private static Optional<Result> find(
             List<BatchReferenceWithOffset> batches, BatchReference.InObject reference, PartitionHead head) {
         return batches.stream()

@@ -261,8 +261,11 @@ public final class FlushSchedule {
         if (!earlyFlushes.containsKey(dueMs)) {
             // The times alone do not keep the ceiling: a timer can run early, and a stretched interval begins at any
             // time.
-            if (timing.hasCeiling() && earlyFlushesInInterval++ >= timing.earlyFlushesAllowed()) {
-                return;
+            if (timing.hasCeiling()) {
+                earlyFlushesInInterval++;
+                if (earlyFlushesInInterval > timing.earlyFlushesAllowed()) {
+                    return;
+                }
             }
             timer.after(Duration.ofMillis(dueMs - nowMs), () -> flushEarly(dueMs));
         }

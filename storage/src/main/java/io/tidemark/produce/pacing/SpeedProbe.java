@@ -128,7 +128,9 @@ public final class SpeedProbe {
      */
     void sent(Instant now, long records, boolean waits, boolean isLikeAStream) {
         advance(now);
-        measured.busyTicks += recordsInTick == 0 ? 1 : 0;
+        if (recordsInTick == 0) {
+            measured.busyTicks++;
+        }
         recordsInTick += records;
         recordsInHalfRound += records;
         unansweredRecords += records;
@@ -230,7 +232,9 @@ public final class SpeedProbe {
             earlierPeak = 0;
         }
         lastRound = measured;
-        stallProbes = stalls ? stallProbes : 0;
+        if (!stalls) {
+            stallProbes = 0;
+        }
         double mean = (double) measured.records / MEASURED_TICKS;
         base = Math.max(1, Math.max(mean, PEAK_SHARE * (double) Math.max(peak, earlierPeak)));
         if (isSilent && base > SMALL_BASE) {
@@ -323,7 +327,9 @@ public final class SpeedProbe {
     }
 
     private void hold() {
-        gain = credit > 0 ? gain : 0;
+        if (credit <= 0) {
+            gain = 0;
+        }
         isReleased = false;
         ticksSinceChange = 0;
     }
