@@ -4,19 +4,21 @@ import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 
 /**
- * The producer ids that are not counted. The counter of idempotent producers stays below all of them.
+ * Creates the producer ids that are random, and do not come from the counter for idempotent producers. That counter
+ * stays below all of them.
  *
- * <p>IAM cannot see a transactional id in a request, so the producer id is the secret that protects a transaction.
+ * <p>A transactional producer gets a secret id. IAM cannot see the transactional id in a request, so knowing the
+ * producer id is what authorizes access to a transaction.
  */
 public final class ProducerIds {
-    /** Secret ids end below 2^53, because JavaScript and jq round larger numbers. */
+    /** Secret ids range from 2^52 to just below 2^53, because JavaScript and jq round larger numbers. */
     private static final long LOWEST_SECRET = 1L << 52;
 
     private static final long LOWEST_UNREGISTERED = 1L << 61;
 
     private ProducerIds() {}
 
-    /** Returns the id for the producer of a transactional id. */
+    /** Returns a new secret id for a transactional producer. */
     public static long newSecret(RandomGenerator random) {
         return LOWEST_SECRET + random.nextLong(LOWEST_SECRET);
     }
@@ -25,7 +27,10 @@ public final class ProducerIds {
         return id / LOWEST_SECRET == 1;
     }
 
-    /** Returns what HTTP readers see of an id. A secret one always gets the same alias, which cannot be used in its place. */
+    /**
+     * Returns the producer id that the HTTP API shows to readers. A secret id is replaced with a stable alias, which
+     * cannot be used to access its transaction.
+     */
     public static long forReaders(long id) {
         return isSecret(id)
                 ? LOWEST_SECRET
@@ -35,7 +40,7 @@ public final class ProducerIds {
                 : id;
     }
 
-    /** Returns an id that an idempotent producer can take without a request. */
+    /** Returns a random id that an idempotent producer can use without requesting one from the server. */
     public static long newUnregistered(RandomGenerator random) {
         return LOWEST_UNREGISTERED + random.nextLong(LOWEST_UNREGISTERED);
     }
