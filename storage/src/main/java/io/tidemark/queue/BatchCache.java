@@ -64,12 +64,18 @@ final class BatchCache {
 
     /** Keeps what fits of the batches, and returns the batches for a read from this offset. */
     HeldBatches keep(SharedPartition partition, HeldBatches held, long offset) {
-        return held.sizeBytes() > maxEntryBytes / 2 ? split(partition, held, offset) : replace(partition, held, held);
+        if (held.sizeBytes() > maxEntryBytes / 2) {
+            return split(partition, held, offset);
+        }
+        return replace(partition, held, held);
     }
 
     private HeldBatches split(SharedPartition partition, HeldBatches held, long offset) {
         HeldBatches small = held.split(offset, maxEntryBytes / 2);
-        return small.equals(held) ? held : replace(partition, held, small);
+        if (small.equals(held)) {
+            return held;
+        }
+        return replace(partition, held, small);
     }
 
     private synchronized HeldBatches replace(SharedPartition partition, HeldBatches old, HeldBatches added) {

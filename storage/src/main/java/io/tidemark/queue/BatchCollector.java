@@ -51,7 +51,10 @@ final class BatchCollector {
         long reached = window.passed().to();
         for (Batch batch : window.batches()) {
             BitSet inBatch = heldIn(lease, batch);
-            if (!inBatch.isEmpty() && !add(batch, demand)) {
+            if (inBatch.isEmpty()) {
+                continue;
+            }
+            if (!add(batch, demand)) {
                 reached = batch.offsets().from();
                 break;
             }

@@ -252,11 +252,12 @@ public final class BatchService {
     private <T> ResultOrError<T> with(List<QueuePartition> ofOneTopic, Function<OpenQueue, T> request) {
         QueuePartition first = ofOneTopic.get(0);
         ResultOrError<T> result = queues.withRecent(
-                first.queue(),
-                ofOneTopic.stream().map(QueuePartition::number).toList(),
-                queue -> queue.topic().id().equals(first.id().topic())
-                        ? ResultOrError.of(request.apply(queue))
-                        : deleted(first));
+                first.queue(), ofOneTopic.stream().map(QueuePartition::number).toList(), queue -> {
+                    if (!queue.topic().id().equals(first.id().topic())) {
+                        return deleted(first);
+                    }
+                    return ResultOrError.of(request.apply(queue));
+                });
         return result.hasError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION) ? deleted(first) : result;
     }
 

@@ -26,14 +26,17 @@ record BatchWindow(OffsetRange passed, List<Batch> batches, Optional<KafkaErrorD
     record Batch(OffsetRange offsets, ByteBuffer bytes, LongPredicate hasRecord) {}
 
     static BatchWindow of(long from, FetchResult result, IsolationLevel isolation) {
-        if (result instanceof FetchResult.FailedFetch failed) {
-            return new BatchWindow(new OffsetRange(from, from), List.of(), Optional.of(failed.details()));
-        }
-        if (result instanceof FetchResult.OutOfRange outside) {
-            return new BatchWindow(
-                    new OffsetRange(from, Math.max(from, outside.logStartOffset())), List.of(), Optional.empty());
-        }
-        FetchedBatches fetched = (FetchedBatches) result;
+        return switch (result) {
+            case FetchResult.FailedFetch failed ->
+                new BatchWindow(new OffsetRange(from, from), List.of(), Optional.of(failed.details()));
+            case FetchResult.OutOfRange outside ->
+                new BatchWindow(
+                        new OffsetRange(from, Math.max(from, outside.logStartOffset())), List.of(), Optional.empty());
+            case FetchedBatches fetched -> ofBatches(from, fetched, isolation);
+        };
+    }
+
+    private static BatchWindow ofBatches(long from, FetchedBatches fetched, IsolationLevel isolation) {
         Set<StoredBatch> visible = Set.copyOf(fetched.visibleBatches(isolation));
         List<Batch> batches = new ArrayList<>();
         int position = fetched.bytes().position();
@@ -82,8 +85,11 @@ record BatchWindow(OffsetRange passed, List<Batch> batches, Optional<KafkaErrorD
     int claimSize(long from, int wanted, BatchDemand demand, boolean hasRead) {
         long to = from;
         long sizeBytes = 0;
-        for (Batch batch : hasPassed(from) ? batches : List.<Batch>of()) {
-            if (batch.offsets().to() > from) {
+        if (hasPassed(from)) {
+            for (Batch batch : batches) {
+                if (batch.offsets().to() <= from) {
+                    continue;
+                }
                 boolean isFirst = to == from;
                 sizeBytes += batch.bytes().remaining();
                 boolean isTooLarge = sizeBytes > demand.maxBytes() && !(isFirst && hasRead);

@@ -182,10 +182,12 @@ final class JoinedUpdates {
                 if (hasRead) {
                     plan.jumpOver(ahead.map(BatchWindow::emptyStart).orElse(OffsetRange.NONE));
                 }
-                acquired = hadConflict
-                        ? plan.acquire(
-                                change.demand().get().maxRecords(), change.lockTime(), true, change.isWholeAnswer())
-                        : acquireInOrder(plan, change, ahead, hasRead);
+                if (hadConflict) {
+                    acquired = plan.acquire(
+                            change.demand().get().maxRecords(), change.lockTime(), true, change.isWholeAnswer());
+                } else {
+                    acquired = acquireInOrder(plan, change, ahead, hasRead);
+                }
                 hasRead = false;
             }
             planned.add(new Planned(acknowledged.get(planned.size()), acquired));

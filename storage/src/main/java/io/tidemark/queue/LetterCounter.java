@@ -17,8 +17,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Counts the letters of one queue. Only their headers tell them from those of other queues and of deleted topics. So it reads
- * the oldest letters, and the rest too if the dead-letter topic is shared. Not thread-safe.
+ * Counts the dead letters of one queue. Not thread-safe.
+ *
+ * <p>A dead-letter topic can also contain dead letters from other queues or from deleted topics, and only the headers
+ * tell them apart. So this class always reads the oldest records. It reads the rest only if the topic is shared with
+ * another queue, and otherwise counts their offsets.
  */
 final class LetterCounter {
     private static final int FETCH_BYTES = 1 << 20;
@@ -29,14 +32,17 @@ final class LetterCounter {
     private boolean isShared;
     private long count;
 
-    /** @param isShared whether the group has another queue that writes letters */
+    /** @param isShared whether the group has another queue that writes dead letters */
     LetterCounter(Topic source, GroupId group, boolean isShared) {
         this.source = source;
         this.group = group;
         this.isShared = isShared;
     }
 
-    /** Returns empty if the letters cannot be read, or if a shared topic has too many. */
+    /**
+     * Returns the count, or empty if the dead letters cannot be read, or if a shared topic has too many to read them
+     * all.
+     */
     Optional<Long> count(PartitionFetcher fetcher, Topic letters, PartitionHead.Offsets log) {
         TopicPartition first = new TopicPartition(letters.name(), 0);
         long next = log.low();
@@ -49,22 +55,24 @@ final class LetterCounter {
                 return Optional.empty();
             }
             for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
-                batch.visit(
-                        HeapShare.LARGEST_PIECE_BYTES,
-                        (record, isTooLarge) -> record.offset() < request.offset() || take(record));
+                batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
+                    if (record.offset() >= request.offset()) {
+                        take(record);
+                    }
+                    return true;
+                });
             }
             next = fetched.nextOffset();
         }
         return Optional.of(count + log.dropped().keptBetween(Math.min(next, log.high()), log.high()));
     }
 
-    private boolean take(StoredRecord record) {
+    private void take(StoredRecord record) {
         if (DeadLetter.of(source, group, record).isPresent()) {
             count++;
         } else {
             isShared |= record.headers().stream()
                     .anyMatch(header -> header.name().startsWith(DeadLetterNames.QUEUE_HEADER_PREFIX));
         }
-        return true;
     }
 }

@@ -402,12 +402,12 @@ public final class QueueAdmin {
                         .map(Iterator::next)
                         .toList())
                 .takeWhile(next -> !next.isEmpty())
-                .flatMap(next -> ParallelTaskRunner.map(
-                        environment.executor(),
-                        next,
-                        queue -> Optional.of(queue.name()).filter(name -> hasTopic(queue.entry())))
-                        .stream())
+                .flatMap(next -> ParallelTaskRunner.map(environment.executor(), next, this::nameIfTopicExists).stream())
                 .flatMap(Optional::stream);
+    }
+
+    private Optional<QueueName> nameIfTopicExists(Listed queue) {
+        return hasTopic(queue.entry()) ? Optional.of(queue.name()) : Optional.empty();
     }
 
     /** The entry of a deleted topic stays until the purge. */

@@ -164,7 +164,7 @@ public final class QueueHandle {
         return new Work(
                 partition.number(),
                 plan.hasWork() ? Math.max(1, plan.acquirable()) : 0,
-                plan.untilDue().filter(time -> plan.waiting() > 0),
+                plan.waiting() > 0 ? plan.untilDue() : Optional.empty(),
                 partition.share().count() > 0
                         || partition.share().next() < partition.head().offsets().high(),
                 hasPushFlag,
@@ -214,9 +214,10 @@ public final class QueueHandle {
         if (choice.refused().isPresent()) {
             return plan.acquireAround(choice.refused().get(), size, lockTime);
         }
-        return choice.prefersNew()
-                ? plan.acquire(size, lockTime, /* prefersClaim= */ true)
-                : plan.acquireInOrder(size, lockTime, (from, left) -> left == size ? size : 0, true);
+        if (choice.prefersNew()) {
+            return plan.acquire(size, lockTime, /* prefersClaim= */ true);
+        }
+        return plan.acquireInOrder(size, lockTime, (from, left) -> left == size ? size : 0, true);
     }
 
     private static ResultOrError<Locked> locked(SharedPartition before, Outcome outcome) {

@@ -50,8 +50,12 @@ public record QueueStatus(
                     }
                     start = Math.min(start, offset);
                     lag++;
-                    held += mark.is(Mark.State.HELD) ? 1 : 0;
-                    dead += mark.is(Mark.State.DEAD) ? 1 : 0;
+                    if (mark.is(Mark.State.HELD)) {
+                        held++;
+                    }
+                    if (mark.is(Mark.State.DEAD)) {
+                        dead++;
+                    }
                 }
             }
             return new Partition(partition, start, lag, held, dead, skipped, waiting);

@@ -282,9 +282,10 @@ final class SharePlan {
         Optional<LeaseToken> oldest = due().stream()
                 .filter(token -> !waitsForRoom && !isRefused.test(lease(token).first()))
                 .min(Comparator.comparingLong(token -> lease(token).first()));
-        return oldest.isPresent()
-                ? acquire(oldest, 1, lockTime, (from, left) -> 0)
-                : acquire(oldest, wanted, lockTime, (from, left) -> left);
+        if (oldest.isPresent()) {
+            return acquire(oldest, 1, lockTime, (from, left) -> 0);
+        }
+        return acquire(oldest, wanted, lockTime, (from, left) -> left);
     }
 
     private List<LeaseToken> acquire(Optional<LeaseToken> taken, int wanted, Duration lockTime, ClaimSize size) {

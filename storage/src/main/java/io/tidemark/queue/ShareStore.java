@@ -141,14 +141,18 @@ final class ShareStore {
                 return new Updated<>(partition, result);
             }
             try {
-                ConditionalWriteResult<Item> written = items.update(key, update.encode());
-                if (written instanceof ConditionalWriteResult.Applied<Item> applied) {
-                    return applied(plan, partition.with(ShareItem.decode(key, applied.item())), result);
+                switch (items.update(key, update.encode())) {
+                    case ConditionalWriteResult.Applied(var item) -> {
+                        return applied(plan, partition.with(ShareItem.decode(key, item)), result);
+                    }
+                    case ConditionalWriteResult.ConditionFailed(var current) -> partition = with(partition, current);
                 }
-                partition = with(partition, ((ConditionalWriteResult.ConditionFailed<Item>) written).current());
             } catch (StoreUnavailableException e) {
-                if (e.effect() == StoreUnavailableException.Effect.NONE
-                        || ++lostReplies == MAX_ATTEMPTS_WITHOUT_REPLY) {
+                if (e.effect() == StoreUnavailableException.Effect.NONE) {
+                    throw e;
+                }
+                lostReplies++;
+                if (lostReplies == MAX_ATTEMPTS_WITHOUT_REPLY) {
                     throw e;
                 }
                 partition = with(partition, items.get(key));

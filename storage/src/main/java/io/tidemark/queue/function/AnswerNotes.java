@@ -28,10 +28,13 @@ record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRe
         if (answer instanceof Answer.Failed failed) {
             noteError(failed.error(), "");
         }
-        if (call instanceof Letters letters) {
-            finishLetters(letters, answer);
-        } else if (!(answer instanceof Answer.Unavailable)) {
-            backlog.succeeded(((QueueCall) call).lock().partition());
+        switch (call) {
+            case Letters letters -> finishLetters(letters, answer);
+            case QueueCall records -> {
+                if (!(answer instanceof Answer.Unavailable)) {
+                    backlog.succeeded(records.lock().partition());
+                }
+            }
         }
         // This comes last, because a failure of the store repeats all that is before it.
         if (answer.mayRun()) {

@@ -117,8 +117,11 @@ final class FunctionRun {
         if (calls.isEmpty() ? needsScan || hasWorkedSinceScan : needsScan && free > 0) {
             see(queue().poll());
         }
-        if (free > 0 && backlog.next().isPresent() && startCalls(backlog.next().get(), free)) {
-            return true;
+        if (free > 0 && backlog.next().isPresent()) {
+            boolean hasStarted = startCalls(backlog.next().get(), free);
+            if (hasStarted) {
+                return true;
+            }
         }
         if (calls.isEmpty() && !isNeededSoon()) {
             return false;
@@ -183,28 +186,36 @@ final class FunctionRun {
         Choice choice = new Choice(function.pause().isRecent(now()), refused.in(partition, now()));
         return calls.withRoom(() -> {
             long lockedMs = now();
-            ResultOrError<CallSource.Taken> taken = partition == Backlog.REDRIVE
-                    ? source.takeLetters(function)
-                    : source.take(partition, sizes, function.settings(), choice, lockedMs);
-            if (taken instanceof ResultOrError.Failure<CallSource.Taken> failure) {
-                backlog.failed(partition, now());
-                answers.noteError(
-                        "cannot read the records: " + failure.details().message(), "");
-                // A deleted queue shows as a failure too.
-                nextOpenMs = now();
-                return;
+            ResultOrError<CallSource.Taken> taken;
+            if (partition == Backlog.REDRIVE) {
+                taken = source.takeLetters(function);
+            } else {
+                taken = source.take(partition, sizes, function.settings(), choice, lockedMs);
             }
-            CallSource.Taken got = ((ResultOrError.Success<CallSource.Taken>) taken).value();
-            backlog.took(partition, got.offsets());
-            Optional<String> refusal = coversCall(lockedMs) || renew(partition, got)
-                    ? got.refusal()
-                    : Optional.of("the store was too slow to start a call");
-            source.started(got);
-            got.calls()
-                    .forEach(call -> refusal.ifPresentOrElse(
-                            error -> calls.refuse(call, error),
-                            () -> calls.start(function.settings().function(), call)));
+            switch (taken) {
+                case ResultOrError.Success(var got) -> startTaken(function, partition, got, lockedMs);
+                case ResultOrError.Failure(var details) -> {
+                    backlog.failed(partition, now());
+                    answers.noteError("cannot read the records: " + details.message(), "");
+                    // A deleted queue shows as a failure too.
+                    nextOpenMs = now();
+                }
+            }
         });
+    }
+
+    private void startTaken(QueueFunction function, int partition, CallSource.Taken got, long lockedMs) {
+        backlog.took(partition, got.offsets());
+        boolean hasTime = coversCall(lockedMs);
+        if (!hasTime) {
+            hasTime = renew(partition, got);
+        }
+        Optional<String> refusal = hasTime ? got.refusal() : Optional.of("the store was too slow to start a call");
+        source.started(got);
+        got.calls()
+                .forEach(call -> refusal.ifPresentOrElse(
+                        error -> calls.refuse(call, error),
+                        () -> calls.start(function.settings().function(), call)));
     }
 
     /** The store can take so long that the lease or the locks would end during the call. */
@@ -253,7 +264,8 @@ final class FunctionRun {
      */
     private boolean leave() {
         settle();
-        if (lease.release(calls.count(), calls.untilMs()) && scanAll()) {
+        boolean isReleased = lease.release(calls.count(), calls.untilMs());
+        if (isReleased && scanAll()) {
             heads.wake(queue().topic().partition(Math.max(0, backlog.dueSoon().orElseThrow())));
         }
         return !calls.isEmpty();

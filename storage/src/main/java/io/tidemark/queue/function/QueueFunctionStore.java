@@ -6,6 +6,7 @@ import io.tidemark.queue.QueueHandle;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
@@ -72,9 +73,10 @@ record QueueFunctionStore(ItemStore items, RuntimeEnvironment environment) {
                             .map(item -> QueueFunctionItem.decode(seen.key(), item))
                             .filter(item ->
                                     item.function().queueId() == seen.function().queueId());
-                    return stored.isEmpty()
-                            ? Optional.of(List.<QueueFunctionItem>of())
-                            : tryChange(stored.get(), change).map(List::of);
+                    if (stored.isEmpty()) {
+                        return Optional.of(List.<QueueFunctionItem>of());
+                    }
+                    return tryChange(stored.get(), change).map(List::of);
                 }))
                 .orElseThrow(() -> new StoreUnavailableException(
                         StoreUnavailableException.Effect.NONE,
@@ -90,10 +92,8 @@ record QueueFunctionStore(ItemStore items, RuntimeEnvironment environment) {
         if (after.function().equals(before.function())) {
             return Optional.of(before);
         }
-        return items.update(before.key(), after.updateWhen(before.unchangedCondition()))
-                        instanceof ConditionalWriteResult.Applied
-                ? Optional.of(after)
-                : Optional.empty();
+        ConditionalWriteResult<Item> result = items.update(before.key(), after.updateWhen(before.unchangedCondition()));
+        return result instanceof ConditionalWriteResult.Applied ? Optional.of(after) : Optional.empty();
     }
 
     /** Deletes the function of this queue, and not that of a later queue with the same name. */

@@ -32,7 +32,9 @@ final class RefusedRecords {
         }
         Position record =
                 new Position(refused.lock().partition(), refused.sent().get(0).sourceOffset());
-        roundBeganMs = waiting.isEmpty() ? nowMs : roundBeganMs;
+        if (waiting.isEmpty()) {
+            roundBeganMs = nowMs;
+        }
         waiting.add(record);
         // A round tries all records before the next begins. But a stream of new ones must not keep it open.
         if (ofLastRound.contains(record) || nowMs < roundBeganMs + LONGEST_WAIT_MS) {

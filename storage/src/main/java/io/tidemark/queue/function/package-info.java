@@ -1,14 +1,14 @@
 /**
- * Lets a queue call a function. A <i>run</i> is one more worker of the queue: it receives records, calls the function on
- * threads, and acknowledges. Read in this order:
+ * Delivers the records of a queue to a function. A <i>run</i> acts like any other worker of the queue: it receives
+ * records, calls the function on several threads, and acknowledges the records. Read the classes in this order:
  *
  * <ol>
  *   <li>{@link io.tidemark.queue.function.QueueFunctionService} sets and removes functions.
  *   <li>{@link io.tidemark.queue.function.RunStarter} starts a run for each queue that has work.
- *   <li>{@link io.tidemark.queue.function.FunctionRun} is that run. It holds the {@link
- *       io.tidemark.queue.function.RunLease}.
- *   <li>{@link io.tidemark.queue.function.QueueCall} and {@link io.tidemark.queue.function.LetterReader} say what an
- *       answer means for records, and for dead letters.
+ *   <li>{@link io.tidemark.queue.function.FunctionRun} is that run. It holds the
+ *       {@link io.tidemark.queue.function.RunLease}.
+ *   <li>{@link io.tidemark.queue.function.QueueCall} and {@link io.tidemark.queue.function.LetterReader} interpret the
+ *       function's response, for records and for dead letters respectively.
  * </ol>
  */
 @NullMarked
