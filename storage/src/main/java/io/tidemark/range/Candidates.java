@@ -105,15 +105,15 @@ final class Candidates {
     /** Returns how many of the first ranges have about this many records. A step that can do without a wait has none. */
     int countForStep(long records, Offsets unread) {
         BatchByteRange first = listed.get(0);
+        if (first.isBlock()) {
+            return 1;
+        }
         boolean isReady = isDownloaded(0);
         long sizeBytes = first.sizeBytes();
         long missing = records - unread.recordsOf(first);
         int count = 1;
         for (int tries = 1;
-                !first.isBlock()
-                        && missing > 0
-                        && sizeBytes < LogSegment.BLOCK_SIZE_BYTES
-                        && tries < MAX_RANGES_PER_STEP;
+                missing > 0 && sizeBytes < LogSegment.BLOCK_SIZE_BYTES && tries < MAX_RANGES_PER_STEP;
                 tries++) {
             if (count == listed.size() && (isSkipping || !listOne(/* mayQuery= */ !isReady))) {
                 break;

@@ -89,7 +89,9 @@ final class Forecast {
             // Only the first record that does not fit shows that the page is full.
             room = Math.min(room, MARGIN * freeBytes / recordBytes(page) + 1);
             bytes = Math.min(bytes, 2 * freeBytes * recordsPerMatch);
-            bytes = query.testsContent() ? bytes : Math.max(bytes, MARGIN * freeBytes);
+            if (!query.testsContent()) {
+                bytes = Math.max(bytes, MARGIN * freeBytes);
+            }
         }
         bytes = Math.max(bytes, LogSegment.BLOCK_SIZE_BYTES);
         // Of all splits of a read, only one has its last match.

@@ -267,7 +267,9 @@ final class KeySearch {
                 BatchReferencePage page = (BatchReferencePage) pages.next();
                 addReferences(page, known, page.baseOffset() >= sealed);
                 pass(known.within(page.baseOffset(), page.lastOffset() + 1));
-                lastMs = Math.min(lastMs, page.baseOffset() < sealed ? page.maxTimestampMs() : lastMs);
+                if (page.baseOffset() < sealed) {
+                    lastMs = Math.min(lastMs, page.maxTimestampMs());
+                }
             }
             hasManyRanges = ranges.size() >= MAX_RANGES;
             if (rest.isBackward() && !rest.isEmpty() && lastMs < Long.MAX_VALUE) {

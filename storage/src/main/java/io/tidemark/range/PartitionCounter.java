@@ -121,7 +121,9 @@ final class PartitionCounter {
             endStep();
         }
         listed.add(unread);
-        unreadListedBytes += fitsStoredCount(unread) ? 0 : unread.range().sizeBytes();
+        if (!fitsStoredCount(unread)) {
+            unreadListedBytes += unread.range().sizeBytes();
+        }
         if (listed.size() == MAX_RANGES_PER_STEP || unreadListedBytes >= stepBytes) {
             endStep();
         }

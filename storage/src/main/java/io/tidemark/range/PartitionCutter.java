@@ -121,7 +121,9 @@ final class PartitionCutter {
             Offsets own = stored.within(range.baseOffset(), range.lastOffset() + 1);
             if (times.mayHaveRecordOf(range)) {
                 if (bytes > 0 && (bytes + range.sizeBytes() > splitBytes || ranges >= MAX_RANGES)) {
-                    behindPiece = behindPiece.equals(unlisted) ? unlisted.startingAt(own.next()) : behindPiece;
+                    if (behindPiece.equals(unlisted)) {
+                        behindPiece = unlisted.startingAt(own.next());
+                    }
                     unlisted = unlisted.startingAt(own.next());
                     finishPiece();
                     if (cuts.size() == maxPieces) {
@@ -156,7 +158,9 @@ final class PartitionCutter {
     private void pass(Offsets empty) {
         boolean touches = hasPiece && behindPiece.equals(unlisted);
         unlisted = unlisted.after(empty.from(), empty.end() - 1);
-        behindPiece = touches ? unlisted : behindPiece;
+        if (touches) {
+            behindPiece = unlisted;
+        }
     }
 
     private void skip(Offsets other) {
@@ -184,7 +188,9 @@ final class PartitionCutter {
         List<Piece> pieces = new ArrayList<>();
         long timeMs = cursor.timeMs();
         for (Cut cut : cuts) {
-            timeMs = cut.bytes() == 0 ? timeMs : Math.max(timeMs, cut.minMs());
+            if (cut.bytes() != 0) {
+                timeMs = Math.max(timeMs, cut.minMs());
+            }
             pieces.add(new Piece(at(cut.offsets(), timeMs), cut.bytes()));
         }
         return new Result(pieces, rest(Math.max(timeMs, restMinMs)));

@@ -460,7 +460,7 @@ final class PartitionScanner {
         }
         if (!current.stretch().offsets().contains(unread.next())) {
             closeStretch();
-            unusedSnapshot = Optional.of(current.stretch().snapshot()).filter(any -> keys.usesIndex());
+            unusedSnapshot = keys.usesIndex() ? Optional.of(current.stretch().snapshot()) : Optional.empty();
         }
     }
 

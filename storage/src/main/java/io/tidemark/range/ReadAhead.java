@@ -65,7 +65,11 @@ final class ReadAhead {
         long roomBytes = downloads.roomBytes();
         long creditBytes = forecast.creditBytes();
         long aheadBytes = overlaps ? EarlyDownloads.MAX_BYTES : Long.MAX_VALUE;
-        for (int rounds = 0; roomBytes > 0 && !budget.isSpent(query); ) {
+        if (roomBytes <= 0) {
+            return List.of();
+        }
+        int rounds = 0;
+        while (!budget.isSpent(query)) {
             PagePlan plan = new PagePlan(
                     query,
                     scanners,
@@ -75,13 +79,15 @@ final class ReadAhead {
                     aheadBytes);
             List<PartitionScanner> unlisted = plan.unlisted();
             // What is loaded comes first, because it may make queries needless.
-            if (ParallelTaskRunner.map(ParallelTaskRunner.CALLER, unlisted, PartitionScanner::listLoaded)
-                    .contains(true)) {
+            List<Boolean> hasListed =
+                    ParallelTaskRunner.map(ParallelTaskRunner.CALLER, unlisted, PartitionScanner::listLoaded);
+            if (hasListed.contains(true)) {
                 continue;
             }
-            if (unlisted.isEmpty() || rounds++ == MAX_QUERY_ROUNDS) {
+            if (unlisted.isEmpty() || rounds == MAX_QUERY_ROUNDS) {
                 return plan.ranges();
             }
+            rounds++;
             ParallelTaskRunner.map(
                     executor,
                     unlisted.subList(0, Math.min(unlisted.size(), TopicSnapshots.PARTITIONS_AT_ONCE)),
@@ -98,7 +104,8 @@ final class ReadAhead {
         }
         Set<BatchByteRange> ranges = new LinkedHashSet<>();
         stepping.forEach(scanner -> ranges.addAll(scanner.nextStep()));
-        if (!ranges.addAll(list(page)) && !isDue) {
+        boolean needsMore = ranges.addAll(list(page));
+        if (!needsMore && !isDue) {
             return false;
         }
         List<ObjectRange> inObjects = BatchByteRange.inObjects(List.copyOf(ranges));

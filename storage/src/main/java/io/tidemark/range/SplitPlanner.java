@@ -65,14 +65,17 @@ final class SplitPlanner {
             PartitionCursor rest = result.rest().cursor();
             if (begun.isEmpty() || rest.partition() < before.nextPartition()) {
                 nextPartition = Math.max(nextPartition, rest.partition() + 1);
-                Optional.of(rest).filter(cursor -> !cursor.isFinished()).ifPresent(begun::add);
+                if (!rest.isFinished()) {
+                    begun.add(rest);
+                }
             }
         }
         Function<CountProgress, String> tokens =
                 progress -> PageToken.encode(snapshots.topic(), query, bucketing, progress);
-        Optional<String> next = Optional.of(new CountProgress(counted, begun, nextPartition, before.uncompared()))
-                .filter(any -> !begun.isEmpty())
-                .map(tokens);
+        Optional<String> next = Optional.empty();
+        if (!begun.isEmpty()) {
+            next = Optional.of(tokens.apply(new CountProgress(counted, begun, nextPartition, before.uncompared())));
+        }
         return new SplitPlan(
                 splits(
                         results,
@@ -105,17 +108,22 @@ final class SplitPlanner {
         List<Result> results = new ArrayList<>(snapshots.inParallel(
                 IntStream.range(0, shares.length).boxed().toList(),
                 i -> cut(unread.get(i), times, i == first || hasTime() ? shares[i] : 0)));
+        if (!isInTurn) {
+            return results;
+        }
         // A partition gets its splits only when those before it are cut to their ends.
         int room = maxSplits;
-        for (int i = 0; isInTurn && i < results.size(); i++) {
+        for (int i = 0; i < results.size(); i++) {
             if (results.get(i).pieces().size() > room) {
                 results.set(i, cut(unread.get(i), times, room));
             } else if (room == 0) {
                 results.set(i, cut(unread.get(i), times, 0));
             }
-            room = results.get(i).rest().cursor().isFinished()
-                    ? room - results.get(i).pieces().size()
-                    : 0;
+            if (results.get(i).rest().cursor().isFinished()) {
+                room -= results.get(i).pieces().size();
+            } else {
+                room = 0;
+            }
         }
         return results;
     }

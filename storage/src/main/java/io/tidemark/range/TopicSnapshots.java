@@ -38,14 +38,12 @@ record TopicSnapshots(Topic topic, PartitionReader reader, EarlyDownloads downlo
 
     /** Returns the search for one partition. */
     KeySearch newSearch(RangeQuery query, ReadBudget budget) {
+        Set<Long> keyHashes = Set.of();
+        if (query.filter().isPresent() && topic.config().hasKeyIndex()) {
+            keyHashes = query.filter().get().keyHashes();
+        }
         return new KeySearch(
-                query.filter()
-                        .filter(any -> topic.config().hasKeyIndex())
-                        .map(RecordFilter::keyHashes)
-                        .orElse(Set.of()),
-                query.selection().times(),
-                reader.isLocal() ? ParallelTaskRunner.CALLER : executor,
-                budget);
+                keyHashes, query.selection().times(), reader.isLocal() ? ParallelTaskRunner.CALLER : executor, budget);
     }
 
     <T, R> List<R> inParallel(List<T> parts, Function<T, R> call) {
