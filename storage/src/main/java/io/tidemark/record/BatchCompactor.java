@@ -55,8 +55,11 @@ public final class BatchCompactor {
 
     /** Returns the batch without its records below an offset; empty if none remains. Throws like {@link #compact}. */
     public static Optional<StoredBatch> withoutRecordsBelow(StoredBatch batch, long from) {
-        if (batch.baseOffset() >= from || batch.lastOffset() < from) {
-            return Optional.of(batch).filter(any -> batch.baseOffset() >= from);
+        if (batch.baseOffset() >= from) {
+            return Optional.of(batch);
+        }
+        if (batch.lastOffset() < from) {
+            return Optional.empty();
         }
         return compact(
                 batch, (offset, key, hasValue) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP, 0);

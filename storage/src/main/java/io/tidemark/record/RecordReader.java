@@ -198,9 +198,10 @@ final class RecordReader implements AutoCloseable {
 
     /** Checks the next record like {@link #nextOutline}, and returns its timestamp. */
     long skipNext() {
-        return takeSmall(SMALL_RECORD_BYTES)
-                ? timestampMs(fields.timestampDelta())
-                : nextOutline().timestamp();
+        if (takeSmall(SMALL_RECORD_BYTES)) {
+            return timestampMs(fields.timestampDelta());
+        }
+        return nextOutline().timestamp();
     }
 
     /** Reads a small and sound record into {@link #fields}. Any other record stays the next one. */

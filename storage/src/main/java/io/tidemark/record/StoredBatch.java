@@ -236,9 +236,12 @@ public final class StoredBatch {
      * @throws CorruptBatchException for the same reasons as {@link #records}
      */
     public void read(int maxRecordSizeBytes, RecordSink sink) {
-        visit(
-                maxRecordSizeBytes,
-                (record, isTooLarge) -> isTooLarge ? sink.tooLarge(record.offset()) : sink.take(record));
+        visit(maxRecordSizeBytes, (record, isTooLarge) -> {
+            if (isTooLarge) {
+                return sink.tooLarge(record.offset());
+            }
+            return sink.take(record);
+        });
     }
 
     /** Receives the records of a batch one by one. Returns true to get the next record, and false to stop. */

@@ -7,11 +7,14 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * The <i>steps</i> among consecutive records: those whose timestamp is above all earlier ones. No other record can be the
- * first at or after a time. A step is packed as two varints, its distances in time and offset. Not thread-safe.
+ * Entries of the in-memory time index, for a range of consecutive records. Not thread-safe.
+ *
+ * <p>A record gets an entry, or <i>step</i>, only if its timestamp is above all earlier ones. No other record can be
+ * the result of a lookup by timestamp. Each entry is packed as two varints: the differences in timestamp and offset
+ * from the previous entry.
  */
 public final class TimeSteps {
-    /** No earlier record has a higher timestamp. */
+    /** No record before this range has a higher timestamp than this. */
     public final long aboveMs;
 
     private byte[] packed = new byte[16];
@@ -24,7 +27,7 @@ public final class TimeSteps {
         this.lastMs = aboveMs;
     }
 
-    /** Takes the next record, and keeps it if it is a step. */
+    /** Adds an entry for the next record, if its timestamp is above all earlier ones. */
     public void add(long offset, long timestampMs) {
         if (timestampMs <= lastMs) {
             return;
@@ -43,7 +46,7 @@ public final class TimeSteps {
         lastOffset = offset;
     }
 
-    /** Tests the steps in their order, and returns the first that passes. */
+    /** Tests the entries in offset order, and returns the first one that passes. */
     public Optional<OffsetAndTimestamp> first(Predicate<OffsetAndTimestamp> test) {
         ByteBuffer in = ByteBuffer.wrap(packed, 0, sizeBytes);
         for (long timestampMs = aboveMs, offset = 0; in.hasRemaining(); ) {
@@ -64,7 +67,7 @@ public final class TimeSteps {
         return sizeBytes;
     }
 
-    /** Returns an estimate that includes the objects around the bytes. */
+    /** Returns the estimated heap size, including the overhead of the Java objects. */
     public int heapBytes() {
         return 96 + packed.length;
     }
