@@ -107,10 +107,10 @@ public final class RegistryStore {
     private Item putIfAbsent(ItemKey key, Item item) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return items.put(key, item, List.of(ItemFormatVersion.absentCondition()))
-                                instanceof ConditionalWriteResult.ConditionFailed<Item> taken
-                        ? taken.current().orElseThrow()
-                        : item;
+                return switch (items.put(key, item, List.of(ItemFormatVersion.absentCondition()))) {
+                    case ConditionalWriteResult.Applied<?> _ -> item;
+                    case ConditionalWriteResult.ConditionFailed(var current) -> current.orElseThrow();
+                };
             } catch (StoreUnavailableException e) {
                 throwUnlessReplyWasLost(e, attempt);
             }
