@@ -86,24 +86,21 @@ final class AvroNormalForm {
 
     /** Avro gives a property as maps, lists and simple values, with its own object for null. */
     private static JsonNode asJson(@Nullable Object value) {
-        if (value instanceof Map<?, ?> map) {
-            ObjectNode object = NODES.objectNode();
-            map.forEach((name, entry) -> object.set(String.valueOf(name), asJson(entry)));
-            return object;
-        }
-        if (value instanceof Collection<?> list) {
-            return NODES.arrayNode()
-                    .addAll(list.stream().map(AvroNormalForm::asJson).toList());
-        }
-        if (value instanceof Number number) {
-            return number instanceof Double
-                    ? NODES.numberNode(number.doubleValue())
-                    : NODES.numberNode(number.longValue());
-        }
-        if (value instanceof Boolean flag) {
-            return NODES.booleanNode(flag);
-        }
-        return value instanceof String text ? NODES.textNode(text) : NODES.nullNode();
+        return switch (value) {
+            case Map<?, ?> map -> {
+                ObjectNode object = NODES.objectNode();
+                map.forEach((name, entry) -> object.set(String.valueOf(name), asJson(entry)));
+                yield object;
+            }
+            case Collection<?> list ->
+                NODES.arrayNode()
+                        .addAll(list.stream().map(AvroNormalForm::asJson).toList());
+            case Double number -> NODES.numberNode(number.doubleValue());
+            case Number number -> NODES.numberNode(number.longValue());
+            case Boolean flag -> NODES.booleanNode(flag);
+            case String text -> NODES.textNode(text);
+            case null, default -> NODES.nullNode();
+        };
     }
 
     private static JsonNode withStableNumbers(JsonNode value) {

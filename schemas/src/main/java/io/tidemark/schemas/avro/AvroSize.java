@@ -122,7 +122,9 @@ final class AvroSize {
             Type definition = definitions.get(name);
             if (definition != null) {
                 Size found = measure(definition, path);
-                size = size == null || found.types() > size.types() ? found : size;
+                if (size == null || found.types() > size.types()) {
+                    size = found;
+                }
             }
         }
         if (size == null) {

@@ -44,7 +44,8 @@ final class ComparisonBudget {
     /** Counts the comparison of a pair of schemas, and runs it one level deeper. */
     <T> T nested(Supplier<T> comparison) {
         spend((int) (MAX_STEPS / SchemaLimits.MAX_COMPARISONS));
-        if (++level > MAX_LEVELS) {
+        level++;
+        if (level > MAX_LEVELS) {
             throw new Exhausted();
         }
         T result = comparison.get();

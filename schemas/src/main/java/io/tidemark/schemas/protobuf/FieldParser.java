@@ -117,9 +117,10 @@ record FieldParser(Tokens tokens, String syntax) {
 
     private FieldDescriptorProto.Builder type() {
         FieldDescriptorProto.Builder field = FieldDescriptorProto.newBuilder().setLabel(Label.LABEL_OPTIONAL);
-        return SCALARS.containsKey(tokens.peek())
-                ? field.setType(SCALARS.get(tokens.take()))
-                : field.setTypeName(tokens.dottedName());
+        if (SCALARS.containsKey(tokens.peek())) {
+            return field.setType(SCALARS.get(tokens.take()));
+        }
+        return field.setTypeName(tokens.dottedName());
     }
 
     private FieldDescriptorProto.Builder rest(FieldDescriptorProto.Builder field) {

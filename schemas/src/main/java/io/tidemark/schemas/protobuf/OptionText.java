@@ -63,19 +63,15 @@ final class OptionText {
     }
 
     private static String value(Object value) {
-        if (value instanceof Message message) {
-            return "{ " + PRINTER.printToString(message).strip() + " }";
-        }
-        if (value instanceof ByteString bytes) {
-            return "\"" + TextFormat.escapeBytes(bytes) + "\"";
-        }
-        if (value instanceof String text) {
-            return quoted(text);
-        }
-        if (value instanceof Number number && !Double.isFinite(number.doubleValue())) {
-            return Double.isNaN(number.doubleValue()) ? "nan" : number.doubleValue() > 0 ? "inf" : "-inf";
-        }
-        return value.toString();
+        return switch (value) {
+            case Message message -> "{ " + PRINTER.printToString(message).strip() + " }";
+            case ByteString bytes -> "\"" + TextFormat.escapeBytes(bytes) + "\"";
+            case String text -> quoted(text);
+            case Number number when Double.isNaN(number.doubleValue()) -> "nan";
+            case Number number
+            when Double.isInfinite(number.doubleValue()) -> number.doubleValue() > 0 ? "inf" : "-inf";
+            default -> value.toString();
+        };
     }
 
     static String quoted(String text) {

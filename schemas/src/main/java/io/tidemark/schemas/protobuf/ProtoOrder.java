@@ -33,15 +33,19 @@ final class ProtoOrder {
     /** Returns a descriptor that is only good for comparing. */
     static FileDescriptorProto sorted(FileDescriptorProto file) {
         return DescriptorTree.changeEach(file, (element, fullName) -> {
-            if (element instanceof FileDescriptorProto.Builder root) {
-                sortImports(root);
-                sort(root, "extension");
-            } else if (element instanceof DescriptorProto.Builder message) {
-                sortOneofs(message);
-                sortMapEntries(message);
-                sort(message, "field", "extension", "extension_range", "reserved_range", "reserved_name");
-            } else if (element instanceof EnumDescriptorProto.Builder) {
-                sort(element, "value", "reserved_range", "reserved_name");
+            switch (element) {
+                case FileDescriptorProto.Builder root -> {
+                    sortImports(root);
+                    sort(root, "extension");
+                }
+                case DescriptorProto.Builder message -> {
+                    sortOneofs(message);
+                    sortMapEntries(message);
+                    sort(message, "field", "extension", "extension_range", "reserved_range", "reserved_name");
+                }
+                case EnumDescriptorProto.Builder enumeration ->
+                    sort(enumeration, "value", "reserved_range", "reserved_name");
+                default -> {}
             }
         });
     }

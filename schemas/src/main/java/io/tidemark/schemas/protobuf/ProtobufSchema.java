@@ -104,7 +104,7 @@ public final class ProtobufSchema implements ParsedSchema {
                     + " clients number such messages differently. Send it as text, without schema.format=serialized,"
                     + " or do not normalize it.");
         }
-        return givenText.map(any -> folded).filter(any -> !folded.equals(descriptor));
+        return givenText.isPresent() && !folded.equals(descriptor) ? Optional.of(folded) : Optional.empty();
     }
 
     private FileDescriptorProto withOptions() {

@@ -69,7 +69,8 @@ final class TypeParser {
     }
 
     private DescriptorProto message(DescriptorProto.Builder message) {
-        if (++depth > SchemaLimits.MAX_DEPTH) {
+        depth++;
+        if (depth > SchemaLimits.MAX_DEPTH) {
             throw SchemaLimits.tooDeep();
         }
         List<DescriptorProto> mapEntries = new ArrayList<>();

@@ -44,7 +44,8 @@ final class AvroEncoder {
     }
 
     private void encode(Schema schema, JsonNode value) {
-        if (++values > MAX_VALUES) {
+        values++;
+        if (values > MAX_VALUES) {
             throw MisfitException.costly("the data has more than " + MAX_VALUES + " values with its defaults");
         }
         switch (schema.getType()) {
@@ -81,10 +82,8 @@ final class AvroEncoder {
     }
 
     private static long wholeNumber(Schema schema, JsonNode value, int bits) {
-        JsonNode count = AvroTime.of(schema)
-                .filter(time -> value.isTextual())
-                .map(time -> time.parse(value))
-                .orElse(value);
+        Optional<AvroTime> time = AvroTime.of(schema);
+        JsonNode count = time.isPresent() && value.isTextual() ? time.get().parse(value) : value;
         return JsonNumbers.signed(count, bits);
     }
 

@@ -38,7 +38,8 @@ final class AvroWalker {
     }
 
     private void value(Schema schema, int depth) throws IOException {
-        if (--valuesLeft < 0) {
+        valuesLeft--;
+        if (valuesLeft < 0) {
             throw MisfitException.costly("the data has too many values that need no bytes");
         }
         switch (schema.getType()) {

@@ -85,7 +85,7 @@ final class ConnectTypes {
     }
 
     private static Optional<Integer> numberOf(String text) {
-        return Optional.of(text).filter(any -> text.matches("\\d{1,4}")).map(Integer::valueOf);
+        return text.matches("\\d{1,4}") ? Optional.of(Integer.valueOf(text)) : Optional.empty();
     }
 
     private static Optional<Shape.Converted> count(Shape.Scalar result, ChronoUnit unit) {

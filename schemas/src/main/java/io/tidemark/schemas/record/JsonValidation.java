@@ -77,7 +77,8 @@ final class JsonValidation extends ExecutionContext {
         if (steps > MAX_STEPS) {
             throw MisfitException.costly("the validation needs more than " + MAX_STEPS + " steps");
         }
-        if (++depth > MAX_NESTED_KEYWORDS) {
+        depth++;
+        if (depth > MAX_NESTED_KEYWORDS) {
             throw MisfitException.costly("the validation goes through more than " + MAX_NESTED_KEYWORDS
                     + " nested keywords. Does a $ref lead in a circle?");
         }

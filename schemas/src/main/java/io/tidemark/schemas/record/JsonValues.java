@@ -136,7 +136,8 @@ final class JsonValues {
     }
 
     private JsonNode value(int depth) throws IOException {
-        if (++values > RecordLimits.MAX_JSON_VALUES) {
+        values++;
+        if (values > RecordLimits.MAX_JSON_VALUES) {
             throw MisfitException.costly("the JSON has more than " + RecordLimits.MAX_JSON_VALUES + " values");
         }
         if (depth == RecordLimits.MAX_DEPTH && parser.currentToken().isStructStart()) {

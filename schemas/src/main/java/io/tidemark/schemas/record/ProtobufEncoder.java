@@ -33,7 +33,8 @@ final class ProtobufEncoder {
     }
 
     void encode(Descriptor type, JsonNode value) {
-        if (++depth > RecordLimits.MAX_DEPTH) {
+        depth++;
+        if (depth > RecordLimits.MAX_DEPTH) {
             throw MisfitException.tooDeep();
         }
         switch (types.of(type).form()) {

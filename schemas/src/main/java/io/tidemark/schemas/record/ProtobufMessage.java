@@ -84,10 +84,11 @@ final class ProtobufMessage {
     /** Reads a field of bytes as a message, as in an Any. */
     ProtobufMessage unpack(FieldDescriptor field, Descriptor packedType) {
         ProtobufMessage message = new ProtobufMessage(packedType, bytes, depth + 1);
-        return has(field)
-                ? message.add(delimited(contentAt(firstOf(field.getNumber() + 1) - 1)))
-                        .sorted()
-                : message;
+        if (!has(field)) {
+            return message;
+        }
+        return message.add(delimited(contentAt(firstOf(field.getNumber() + 1) - 1)))
+                .sorted();
     }
 
     void forEachValue(FieldDescriptor field, ValueAction action) throws IOException {
@@ -117,7 +118,9 @@ final class ProtobufMessage {
             if (field == null) {
                 ProtobufWire.skip(WireFormat.getTagWireType(tag), in);
             } else if (skipValues(field, tag, in)) {
-                places = count < places.length ? places : Arrays.copyOf(places, 2 * count);
+                if (count >= places.length) {
+                    places = Arrays.copyOf(places, 2 * count);
+                }
                 places[count++] = ((long) field.getNumber() << Integer.SIZE) | position;
             }
         }
@@ -153,9 +156,12 @@ final class ProtobufMessage {
         for (int i = count - 1; i >= 0; i--) {
             int number = numberAt(i);
             OneofDescriptor oneof = type.findFieldByNumber(number).getRealContainingOneof();
-            if (oneof == null
-                    || isOnlyMemberSoFar.merge(
-                            oneof, lastMember.computeIfAbsent(oneof, any -> number) == number, Boolean::logicalAnd)) {
+            boolean isKept = true;
+            if (oneof != null) {
+                boolean isLastMember = lastMember.computeIfAbsent(oneof, any -> number) == number;
+                isKept = isOnlyMemberSoFar.merge(oneof, isLastMember, Boolean::logicalAnd);
+            }
+            if (isKept) {
                 places[--kept] = places[i];
             }
         }

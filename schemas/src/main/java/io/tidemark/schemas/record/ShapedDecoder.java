@@ -126,7 +126,9 @@ public final class ShapedDecoder {
         if (found.isEmpty()) {
             misses.put(tag, true);
             // Many binary values begin with a zero byte by chance. This request rules out most of their numbers.
-            highestId = highestId == Integer.MAX_VALUE ? lookup.highestId() : highestId;
+            if (highestId == Integer.MAX_VALUE) {
+                highestId = lookup.highestId();
+            }
         }
         return found;
     }

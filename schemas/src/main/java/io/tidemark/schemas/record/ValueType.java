@@ -46,19 +46,20 @@ public final class ValueType {
 
     /** Returns the type of a field of this object: of a struct, a map, or the wrapper of a union. */
     public ValueType field(String name) {
-        if (shape instanceof Shape.Struct struct) {
-            return parts.computeIfAbsent(
-                    name,
-                    any -> Optional.ofNullable(fieldsOf(struct).get(name))
-                            .map(field -> new ValueType(field.shape(), field.unset()))
-                            .orElse(ANY));
-        }
-        if (shape instanceof Shape.Choice union && isWrapper()) {
-            return parts.computeIfAbsent(name, any -> of(union.branches().get().getOrDefault(name, Shape.Scalar.JSON)));
-        }
-        return shape instanceof Shape.MapOf map
-                ? parts.computeIfAbsent("", any -> of(map.value().get()))
-                : ANY;
+        return switch (shape) {
+            case Shape.Struct struct ->
+                parts.computeIfAbsent(
+                        name,
+                        any -> Optional.ofNullable(fieldsOf(struct).get(name))
+                                .map(field -> new ValueType(field.shape(), field.unset()))
+                                .orElse(ANY));
+            case Shape.Choice union
+            when isWrapper() ->
+                parts.computeIfAbsent(name, any -> of(union.branches().get().getOrDefault(name, Shape.Scalar.JSON)));
+            case Shape.MapOf map ->
+                parts.computeIfAbsent("", any -> of(map.value().get()));
+            default -> ANY;
+        };
     }
 
     private Map<String, Shape.Field> fieldsOf(Shape.Struct struct) {

@@ -36,8 +36,10 @@ public record SchemaDefinition(
 
     /** Returns this schema with the metadata of a subject's latest version; empty if it has its own, or that has none. */
     Optional<SchemaDefinition> inheriting(Subject subject, SchemaLookup lookup) {
+        if (metadata.isPresent()) {
+            return Optional.empty();
+        }
         return subject.latest()
-                .filter(any -> metadata.isEmpty())
                 .flatMap(latest -> lookup.existing(latest.id()).content().metadata())
                 .map(inherited -> withMetadata(Optional.of(inherited)));
     }

@@ -22,7 +22,11 @@ final class SubjectQuota {
 
     /** @throws SchemaException if the subject is not in use yet, and there is no room for another one */
     void requireRoomFor(Subject subject) {
-        if (!subject.isUnused() || subject.name().equals(Subject.GLOBAL) || uncounted.getAndDecrement() > 0) {
+        if (!subject.isUnused() || subject.name().equals(Subject.GLOBAL)) {
+            return;
+        }
+        long knownRoom = uncounted.getAndDecrement();
+        if (knownRoom > 0) {
             return;
         }
         long room = maxSubjects - store.subjects().count();
