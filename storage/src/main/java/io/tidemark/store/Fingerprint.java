@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A hash of items that does not depend on their order, or on the process. Thread-safe. */
+/**
+ * A hash of a set of items. It does not depend on the order in which they are added, and is the same in every process.
+ * Thread-safe.
+ */
 public final class Fingerprint {
     private final AtomicLong sum = new AtomicLong();
     private final AtomicLong count = new AtomicLong();

@@ -81,17 +81,20 @@ public interface ItemStore {
     }
 
     /**
-     * Removes the bytes of all that was deleted or replaced before this call from the files of a local store. This can
-     * take as long as a copy of the files, while other calls go on. Other stores do nothing.
+     * Removes the bytes of all previously deleted or replaced items from the files of a local store. This can take as
+     * long as copying the files, but does not block other calls. Other stores do nothing.
      */
     default void eraseDeleted() {}
 
-    /** Returns the name of the table, if it has one. A restored copy has the same items, but another name. */
+    /**
+     * Returns the name of the DynamoDB table, if there is one. The name tells a table from a restored copy with the
+     * same items.
+     */
     default Optional<String> tableName() {
         return Optional.empty();
     }
 
-    /** Returns whether the items are in one directory with their objects, so that each backup has both. */
+    /** Returns whether items and objects are stored in the same directory, so that every backup contains both. */
     default boolean isDirectory() {
         return false;
     }

@@ -102,7 +102,9 @@ public interface ObjectStore {
         return false;
     }
 
-    /** Returns the name of the bucket, if it has one. A copy has the same objects, but another name. */
+    /**
+     * Returns the name of the S3 bucket, if there is one. The name tells a bucket from a copy with the same objects.
+     */
     default Optional<String> bucketName() {
         return Optional.empty();
     }
@@ -115,8 +117,8 @@ public interface ObjectStore {
     default void checkFreeSpace() {}
 
     /**
-     * Describes for users what has happened to an object that must exist but does not, and what they can do. Returns
-     * empty if the store cannot know that the object is lost for good.
+     * Returns a message for users that explains why a required object is missing, and what they can do. Returns empty
+     * if the store cannot tell whether the object is permanently lost.
      */
     default Optional<String> describeLoss(String key) {
         return Optional.empty();
@@ -125,8 +127,8 @@ public interface ObjectStore {
     /**
      * Lists the objects whose key begins with {@code prefix}, sorted by key.
      *
-     * @param after the list contains only keys that come after this text. If the text is empty, the list begins with
-     *     the first object.
+     * @param after the list contains only keys that come after this string. If it is empty, the list begins with the
+     *     first object.
      * @param limit maximum number of objects to return, 1 to {@link #MAX_LISTED}
      */
     List<StoredObject> list(String prefix, String after, int limit);

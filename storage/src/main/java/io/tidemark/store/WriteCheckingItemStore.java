@@ -2,7 +2,7 @@ package io.tidemark.store;
 
 import java.util.List;
 
-/** Item store that runs a check before each write, and passes reads on as they are. */
+/** An item store that runs a check before each write, and forwards reads unchanged. */
 public abstract class WriteCheckingItemStore extends ForwardingItemStore {
     protected WriteCheckingItemStore(ItemStore items) {
         super(items);

@@ -12,7 +12,7 @@ import org.h2.store.fs.FilePathWrapper;
  */
 public final class CrashSafeFileSystem extends FilePathWrapper {
     private static final String SCHEME = "tidemark";
-    private static final ThreadLocal<CrashSafeFile> OPENING = new ThreadLocal<>();
+    private static final ScopedValue<CrashSafeFile> OPENING = ScopedValue.newInstance();
 
     static {
         FilePath.register(new CrashSafeFileSystem());
@@ -20,12 +20,7 @@ public final class CrashSafeFileSystem extends FilePathWrapper {
 
     /** Calls {@code open} with a name under which MVStore gets {@code file}. */
     static void withName(Path path, CrashSafeFile file, Consumer<String> open) {
-        OPENING.set(file);
-        try {
-            open.accept(SCHEME + ":" + path.toAbsolutePath());
-        } finally {
-            OPENING.remove();
-        }
+        ScopedValue.where(OPENING, file).run(() -> open.accept(SCHEME + ":" + path.toAbsolutePath()));
     }
 
     @Override

@@ -16,9 +16,11 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Replaces the files of a data directory with those of a backup. It works inside the directory, which can be a mounted volume.
- * The copy is prepared in {@code restore-draft}, and its rename to {@code restore-committed} commits it. From then on, nobody opens the
- * directory until the files have moved.
+ * Replaces the files of a data directory with those of a backup. All work happens inside the directory, because it can
+ * be a mounted volume, which cannot be renamed.
+ *
+ * <p>The backup is first copied to the subdirectory {@code restore-draft}. Renaming that to {@code restore-committed}
+ * commits the restore. From then on, the data directory cannot be opened until all files have been moved into place.
  */
 public final class DirectoryRestore {
     static final String COMMITTED = "restore-committed";
@@ -31,7 +33,8 @@ public final class DirectoryRestore {
     private DirectoryRestore() {}
 
     /**
-     * Shows what {@link #run} would work with. Changes nothing, except that it finishes a restore that has stopped.
+     * Lets the caller read the stores that {@link #run} would work with. Changes nothing, except that it completes an
+     * interrupted restore.
      *
      * @param reader gets the items of the backup, and those of the directory unless they are missing or damaged
      */
@@ -55,10 +58,11 @@ public final class DirectoryRestore {
     }
 
     /**
-     * Restores a backup, and first finishes a restore that has stopped.
+     * Restores a backup. If an earlier restore was interrupted, completes that one first.
      *
-     * @param prepare gets the path of the copy, and the old items unless they are missing or damaged
-     * @return the folder that has the old files, if there were any
+     * @param prepare is called before the commit. It receives the path of the backup's copy, and the old items unless
+     *     they are missing or damaged.
+     * @return the directory to which the old files were moved, if there were any
      */
     public static Optional<Path> run(
             Path directory, Path backup, Clock clock, BiConsumer<Path, Optional<ItemStore>> prepare)
@@ -95,7 +99,10 @@ public final class DirectoryRestore {
         move(draft, root.resolve(COMMITTED));
     }
 
-    /** Deletes the copy that a failed restore has left in a locked directory. No erasure would reach it. */
+    /**
+     * Deletes the copy that a failed restore has left behind, because an erasure would not remove records from it. The
+     * caller must hold the directory's lock.
+     */
     static void deleteDraft(Path root) throws IOException {
         delete(root.resolve(DRAFT));
     }
@@ -113,23 +120,27 @@ public final class DirectoryRestore {
         }
     }
 
-    /** While the committed copy has the folder {@code replaced}, the files of the directory are the old ones. */
+    /**
+     * Moves the files of a committed restore into place, and returns the directory with the old files, if any. This can
+     * be repeated after a crash. As long as the committed copy has the subdirectory {@code replaced}, the files in the
+     * data directory are still the old ones.
+     */
     private static Optional<Path> finish(Path root, Clock clock) throws IOException {
         Path committed = root.resolve(COMMITTED);
         Path old = committed.resolve(REPLACED);
-        Optional<Path> kept =
-                Optional.of(root.resolve(REPLACED + "-" + clock.millis())).filter(any -> Files.exists(old));
-        if (kept.isPresent()) {
+        Path keptFolder = root.resolve(REPLACED + "-" + clock.millis());
+        boolean hasOldFiles = Files.exists(old);
+        if (hasOldFiles) {
             for (String name : namesIn(root)) {
                 move(root.resolve(name), old.resolve(name));
             }
-            move(old, kept.get());
+            move(old, keptFolder);
         }
         for (String name : namesIn(committed)) {
             move(committed.resolve(name), root.resolve(name));
         }
         delete(committed);
-        return kept;
+        return hasOldFiles ? Optional.of(keptFolder) : Optional.empty();
     }
 
     private static List<String> namesIn(Path folder) {

@@ -6,13 +6,22 @@ import io.tidemark.store.StoreUnavailableException.Kind;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Repeats a call after an outage or throttling. The call must give the same result if an earlier attempt has taken effect. */
+/**
+ * Retries a call after an outage or throttling. The call must be idempotent, because a failed attempt may have taken
+ * effect.
+ */
 public record OutageRetry(int attempts, Backoff backoff) {
-    /** For the start of a server. No client repeats these calls, and the SDK does not repeat conditional writes. */
+    /**
+     * For the calls that a server makes at startup. No client retries them, and the AWS SDK does not retry conditional
+     * writes.
+     */
     public static final OutageRetry AT_START =
             new OutageRetry(5, new Backoff(Duration.ofMillis(250), Duration.ofSeconds(2)));
 
-    /** Throws the failure of the last attempt, or one that another attempt cannot cure. */
+    /**
+     * Returns the result of the first successful attempt. Throws after the last attempt, or if a failure is not
+     * retriable.
+     */
     public <T> T call(RuntimeEnvironment environment, Supplier<T> call) {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -33,9 +33,12 @@ final class IdleFiles implements Closeable {
 
     /** Keeps a file, or closes it. A file that may have been deleted meanwhile must not be read again. */
     synchronized void putBack(String key, UninterruptibleFile file, long deletionsBefore) throws IOException {
-        if (isClosed || deletions != deletionsBefore || files.putIfAbsent(key, file) != null) {
+        if (isClosed || deletions != deletionsBefore || files.containsKey(key)) {
             file.close();
-        } else if (files.size() > MAX_FILES) {
+            return;
+        }
+        files.put(key, file);
+        if (files.size() > MAX_FILES) {
             close(files.keySet().iterator().next());
         }
     }

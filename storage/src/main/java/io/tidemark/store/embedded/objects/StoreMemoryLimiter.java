@@ -55,7 +55,8 @@ public final class StoreMemoryLimiter {
     }
 
     private void add(long bytes, long maxBytes) {
-        if (usedBytes.addAndGet(bytes) > maxBytes && bytes > 0) {
+        long totalBytes = usedBytes.addAndGet(bytes);
+        if (totalBytes > maxBytes && bytes > 0) {
             usedBytes.addAndGet(-bytes);
             throw new StoreUnavailableException(
                     Effect.NONE,
