@@ -103,8 +103,11 @@ public final class DeletedTopicPurge {
             if (plan == TopicPurgePlan.WAIT) {
                 return;
             }
-            if (plan != TopicPurgePlan.DELETE_ENTRY && !deleteItems(entry)) {
-                return;
+            if (plan != TopicPurgePlan.DELETE_ENTRY) {
+                boolean areItemsDeleted = deleteItems(entry);
+                if (!areItemsDeleted) {
+                    return;
+                }
             }
             entries++;
             if (plan == TopicPurgePlan.DELETE_ITEMS) {

@@ -112,17 +112,22 @@ final class OrphanDeleter {
                     || !RestoreWindow.followsAdoption(
                             sweepStart, adoption.get(), orphan.id().timeMs());
             Note fresh = new Note(orphan.id(), nowMs, keepsJoins && orphan.need() == Need.KEPT_FOR_JOIN);
-            rules.window()
-                    .filter(window -> orphan.need() != Need.NOTHING)
-                    .flatMap(window -> window.next(stored.of(orphan.id()), fresh))
-                    .ifPresentOrElse(notes::add, () -> due.add(orphan));
+            if (orphan.need() == Need.NOTHING) {
+                due.add(orphan);
+            } else {
+                rules.window()
+                        .flatMap(window -> window.next(stored.of(orphan.id()), fresh))
+                        .ifPresentOrElse(notes::add, () -> due.add(orphan));
+            }
         }
         if (MaintenancePause.until(items, environment.clock()).isPresent()) {
             return Optional.empty();
         }
         List<StoredObject> deleted = delete(due);
         stored.replace(notes);
-        lastNoteMs = notes.isEmpty() ? lastNoteMs : nowMs;
+        if (!notes.isEmpty()) {
+            lastNoteMs = nowMs;
+        }
         return Optional.of(deleted);
     }
 

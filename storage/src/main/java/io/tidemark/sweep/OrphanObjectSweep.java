@@ -128,8 +128,8 @@ public final class OrphanObjectSweep {
         if (begin.isEmpty()) {
             return Optional.empty();
         }
-        // The deleter reads the id of the table first. A copy that begins after the next check changes it, and so stops
-        // this sweep.
+        // The order matters. The deleter reads the id of the DynamoDB table before the check for an unfinished copy. A
+        // copy that begins after the check changes that id, and so stops this sweep.
         OrphanDeleter deleter = new OrphanDeleter(objects, items, environment, rules, now);
         if (UnfinishedCopy.isIn(items)) {
             return Optional.empty();
@@ -171,7 +171,10 @@ public final class OrphanObjectSweep {
         private final BooleanSupplier isOver;
         private Optional<OrphanSweepCursor> stored;
 
-        /** The next sweep begins a day after this time, so that it finds all notes due; see {@link SweepItem#notedMs}. */
+        /**
+         * When the last note was written. The next sweep begins a day later, so that the waiting time of all notes is
+         * over by then; see {@link SweepItem#notedMs}.
+         */
         private long notedMs;
 
         private long partitionsRead;
@@ -200,7 +203,9 @@ public final class OrphanObjectSweep {
                                     ? Instant.ofEpochMilli(notedMs)
                                     : stored.get().begunAt(),
                             now);
-            notedMs = isDue ? 0 : notedMs;
+            if (isDue) {
+                notedMs = 0;
+            }
             return atOnce || isDue
                     ? Optional.of(OrphanSweepCursor.begin(now.truncatedTo(ChronoUnit.MILLIS)))
                     : Optional.empty();
@@ -275,8 +280,8 @@ public final class OrphanObjectSweep {
         /**
          * Deletes the unreferenced objects in one range of key prefixes, starting at the position {@code begin}.
          *
-         * @return the position after that range; empty if time runs out, if maintenance is paused, or if another process has
-         *     taken over the sweep
+         * @return the position after that range; empty if time runs out, if maintenance is paused, or if another
+         *     process has taken over the sweep
          */
         private Optional<OrphanSweepCursor> deleteOrphans(
                 OrphanSweepCursor begin, ReferencedObjectIds referenced, OrphanDeleter deleter) {
@@ -296,7 +301,8 @@ public final class OrphanObjectSweep {
                 deleted += gone.get().size();
                 bytesDeleted +=
                         gone.get().stream().mapToLong(StoredObject::sizeBytes).sum();
-                // A sweep that an operator starts in between must not delay the notes of the last one.
+                // An extra sweep that an operator starts must not advance this time. That would postpone the next
+                // scheduled sweep, which deletes the orphans that are already noted.
                 if (notedMs == 0 || notedMs >= cursor.begunAt().toEpochMilli()) {
                     notedMs = Math.max(notedMs, deleter.lastNoteMs());
                 }
@@ -322,7 +328,9 @@ public final class OrphanObjectSweep {
             return batches.isEmpty() ? listSegments(cursor, "") : batches;
         }
 
-        /** Segments are listed once, after the last range of key prefixes. */
+        /**
+         * Lists the next segment objects. They are listed only once per sweep, after the last range of key prefixes.
+         */
         private List<StoredObject> listSegments(OrphanSweepCursor cursor, String after) {
             return cursor.toPrefix() == ObjectId.PREFIX_COUNT
                     ? objects.list(LogSegment.KEY_PREFIX, after, MAX_LISTED)

@@ -206,15 +206,16 @@ final class ReferencedObjectFinder {
                 .when(ItemCondition.atMost(PartitionHead.OBJECT_CUTOFF, objectCutoffMs))
                 .set(PartitionHead.OBJECT_CUTOFF, ItemValue.of(objectCutoffMs))
                 .build();
-        ConditionalWriteResult<PartitionHead> outcome = heads.update(partition, update);
-        if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
-            return Optional.of(applied.item());
-        }
-        Optional<PartitionHead> current = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();
-        if (current.filter(head -> head.objectCutoffMs() < objectCutoffMs).isPresent()) {
-            throw new IllegalStateException("cannot raise the object cutoff in the head of " + partition);
-        }
-        return current;
+        return switch (heads.update(partition, update)) {
+            case ConditionalWriteResult.Applied(var raised) -> Optional.of(raised);
+            case ConditionalWriteResult.ConditionFailed(var current) -> {
+                if (current.filter(head -> head.objectCutoffMs() < objectCutoffMs)
+                        .isPresent()) {
+                    throw new IllegalStateException("cannot raise the object cutoff in the head of " + partition);
+                }
+                yield current;
+            }
+        };
     }
 
     /**

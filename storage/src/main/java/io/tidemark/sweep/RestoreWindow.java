@@ -54,6 +54,6 @@ public record RestoreWindow(Duration length) {
         if (note.isKeptForJoin() && !fresh.isKeptForJoin() && ageMs < AFTER_JOIN.toMillis()) {
             return Optional.of(fresh);
         }
-        return Optional.of(note).filter(any -> fresh.sinceMs() < endOf(note).toEpochMilli());
+        return fresh.sinceMs() < endOf(note).toEpochMilli() ? Optional.of(note) : Optional.empty();
     }
 }

@@ -75,12 +75,12 @@ final class SegmentOrphanFinder {
     List<Listed> orphansAmong(List<Listed> old, RandomGenerator random) {
         SwapItem swaps = SwapItem.read(items, partition);
         List<Listed> orphans = unreferenced(old, swaps);
+        if (orphans.isEmpty() || !swaps.isStored()) {
+            return orphans;
+        }
         // A frozen process may still commit a swap to one of them. A new revision stops that, whoever writes it.
-        return orphans.isEmpty()
-                        || !swaps.isStored()
-                        || swaps.write(items, partition, random).isPresent()
-                ? orphans
-                : unreferenced(orphans, SwapItem.read(items, partition));
+        boolean isWritten = swaps.write(items, partition, random).isPresent();
+        return isWritten ? orphans : unreferenced(orphans, SwapItem.read(items, partition));
     }
 
     /** @param swaps was read before the segments, because a reference moves from there to a segment */
