@@ -4,33 +4,41 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The gaps that restores have left in a partition. Their offsets have no records, and never get any, because the log that a restore
- * has replaced may have used them.
+ * The offset gaps that restores have left in a partition. These offsets have no records, and never get any, because the
+ * log that was replaced by the restore may have used them.
  *
  * @param ranges in the order of their offsets
  */
 public record DroppedOffsets(List<Range> ranges) {
     public static final DroppedOffsets NONE = new DroppedOffsets(List.of());
 
-    /** A partition whose old end is unknown jumps by at least so many offsets. */
+    /**
+     * The minimum size of a jump, which is the gap that a restore leaves if the old end of the partition is unknown.
+     */
     public static final long SHORTEST_JUMP = 2_000_000_000;
 
-    /** The offsets from {@code from} up to, but without, {@code to}. */
+    /** The offsets in {@code [from, to)}. */
     public record Range(long from, long to) {}
 
     public DroppedOffsets {
         ranges = List.copyOf(ranges);
     }
 
-    /** Adds a range above all others. It extends one that ends where it begins. */
+    /**
+     * Returns these gaps plus one that lies above all of them. If it is adjacent to the last gap, the two are combined.
+     */
     public DroppedOffsets plus(long from, long to) {
         List<Range> all = new ArrayList<>(ranges);
         boolean extendsLast = !all.isEmpty() && all.getLast().to() == from;
-        all.add(new Range(extendsLast ? all.removeLast().from() : from, to));
+        if (extendsLast) {
+            all.set(all.size() - 1, new Range(all.getLast().from(), to));
+        } else {
+            all.add(new Range(from, to));
+        }
         return new DroppedOffsets(all);
     }
 
-    /** Returns how many offsets from {@code from} to before {@code to} are not dropped; 0 if {@code to} is lower. */
+    /** Returns how many offsets in {@code [from, to)} are not dropped; 0 if {@code to} is below {@code from}. */
     public long keptBetween(long from, long to) {
         long kept = Math.max(0, to - from);
         for (Range range : ranges) {
@@ -39,7 +47,7 @@ public record DroppedOffsets(List<Range> ranges) {
         return kept;
     }
 
-    /** Returns the ranges from {@code from} to before {@code to} that are not dropped. */
+    /** Returns the parts of {@code [from, to)} that are not dropped. */
     public List<Range> keptRanges(long from, long to) {
         List<Range> kept = new ArrayList<>();
         long next = from;
@@ -55,7 +63,10 @@ public record DroppedOffsets(List<Range> ranges) {
         return kept;
     }
 
-    /** Returns the lowest offset that has {@code count} kept offsets between {@code start} and itself. */
+    /**
+     * Returns the offset that lies {@code count} offsets after {@code start}, not counting dropped ones. If several
+     * offsets qualify, returns the lowest.
+     */
     public long after(long start, long count) {
         long offset = start + count;
         for (Range range : ranges) {
@@ -71,7 +82,10 @@ public record DroppedOffsets(List<Range> ranges) {
         return firstKept(offset) < logStart;
     }
 
-    /** Returns the highest offset from which {@code count} kept offsets lie below {@code end}. It can be negative. */
+    /**
+     * Returns the offset that lies {@code count} offsets before {@code end}, not counting dropped ones. If several
+     * offsets qualify, returns the highest. The result can be negative.
+     */
     public long before(long end, long count) {
         long offset = end - count;
         for (int i = ranges.size() - 1; i >= 0; i--) {
@@ -92,7 +106,7 @@ public record DroppedOffsets(List<Range> ranges) {
                 .orElse(offset);
     }
 
-    /** Returns the end of the last jump; 0 if there is none. */
+    /** Returns the end of the last gap that is a {@linkplain #SHORTEST_JUMP jump}; 0 if there is none. */
     public long endOfJumps() {
         return ranges.stream()
                 .filter(range -> range.to() - range.from() >= SHORTEST_JUMP)
@@ -101,7 +115,10 @@ public record DroppedOffsets(List<Range> ranges) {
                 .orElse(0);
     }
 
-    /** Returns whether only a reader of dropped records can have seen the partition end at this offset. */
+    /**
+     * Returns whether this offset lies strictly inside a gap. A client can have seen it as the end of the partition
+     * only if it has read records that a restore has since dropped.
+     */
     public boolean isDroppedEnd(long end) {
         return ranges.stream().anyMatch(range -> range.from() < end && end < range.to());
     }

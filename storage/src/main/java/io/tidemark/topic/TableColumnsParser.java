@@ -39,15 +39,17 @@ final class TableColumnsParser {
         }
         List<TableColumn> columns = new ArrayList<>();
         for (String part : parts) {
-            ResultOrError<TableColumn> parsed = column(part.strip());
-            if (parsed instanceof ResultOrError.Failure<TableColumn> refused) {
-                return ResultOrError.failure(refused.details());
+            switch (column(part.strip())) {
+                case ResultOrError.Failure(var details) -> {
+                    return ResultOrError.failure(details);
+                }
+                case ResultOrError.Success(var column) -> {
+                    if (columns.stream().anyMatch(other -> other.name().equals(column.name()))) {
+                        return invalid("The column " + column.name() + " is declared twice.");
+                    }
+                    columns.add(column);
+                }
             }
-            TableColumn column = ((ResultOrError.Success<TableColumn>) parsed).value();
-            if (columns.stream().anyMatch(other -> other.name().equals(column.name()))) {
-                return invalid("The column " + column.name() + " is declared twice.");
-            }
-            columns.add(column);
         }
         return ResultOrError.of(new TableColumns(columns));
     }

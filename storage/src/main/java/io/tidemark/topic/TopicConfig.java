@@ -104,11 +104,12 @@ public final class TopicConfig {
         Map<String, String> normalized = new HashMap<>();
         int chars = 0;
         for (Map.Entry<String, String> override : given.entrySet()) {
-            ResultOrError<String> value = normalize(override.getKey(), override.getValue());
-            if (value instanceof ResultOrError.Failure<String> refused) {
-                return ResultOrError.failure(refused.details());
+            switch (normalize(override.getKey(), override.getValue())) {
+                case ResultOrError.Success(var value) -> normalized.put(override.getKey(), value);
+                case ResultOrError.Failure(var details) -> {
+                    return ResultOrError.failure(details);
+                }
             }
-            normalized.put(override.getKey(), ((ResultOrError.Success<String>) value).value());
             chars += override.getValue().length();
         }
         if (chars > MAX_OVERRIDES_CHARS) {
