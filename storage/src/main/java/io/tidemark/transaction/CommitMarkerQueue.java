@@ -85,7 +85,11 @@ public final class CommitMarkerQueue {
         List<Commit> due;
         synchronized (this) {
             waiting.add(commit);
-            due = isIntervalRunning && !isStopping ? List.of() : takeAll();
+            if (isIntervalRunning && !isStopping) {
+                due = List.of();
+            } else {
+                due = takeAll();
+            }
         }
         write(due);
         return commit.answer();

@@ -61,7 +61,8 @@ public final class ExpiredTransactionCleaner {
         if (item.state() instanceof TransactionState.Ongoing open) {
             return abort(item, open);
         }
-        return store.delete(item) ? Optional.of(new CheckResult(true, Optional.empty())) : Optional.empty();
+        boolean isDeleted = store.delete(item);
+        return isDeleted ? Optional.of(new CheckResult(true, Optional.empty())) : Optional.empty();
     }
 
     private Optional<CheckResult> abort(TransactionItem item, TransactionState.Ongoing open) {

@@ -45,13 +45,18 @@ final class ProducerIdAllocator {
     }
 
     private ProducerIdBlock reserveBlock() {
-        ConditionalWriteResult<Item> outcome = items.update(ProducerIdBlock.key(), ProducerIdBlock.take());
-        if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
-            return ProducerIdBlock.decode(applied.item());
-        }
-        // The item that counts producer ids is either missing or has an unsupported format version.
-        // If it exists, decode() throws an error about the version. Otherwise create the item.
-        ((ConditionalWriteResult.ConditionFailed<Item>) outcome).current().ifPresent(ProducerIdBlock::decode);
+        return switch (items.update(ProducerIdBlock.key(), ProducerIdBlock.take())) {
+            case ConditionalWriteResult.Applied(var item) -> ProducerIdBlock.decode(item);
+            case ConditionalWriteResult.ConditionFailed(var current) -> {
+                // The item that counts producer ids is either missing or has an unsupported format version.
+                // If it exists, decode() throws an error about the version. Otherwise create the item.
+                current.ifPresent(ProducerIdBlock::decode);
+                yield reserveFirstBlock();
+            }
+        };
+    }
+
+    private ProducerIdBlock reserveFirstBlock() {
         ProducerIdBlock first = ProducerIdBlock.first();
         if (items.put(ProducerIdBlock.key(), first.encode(), List.of(ItemFormatVersion.absentCondition()))
                 instanceof ConditionalWriteResult.Applied) {

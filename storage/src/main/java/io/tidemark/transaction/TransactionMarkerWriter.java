@@ -200,13 +200,13 @@ public final class TransactionMarkerWriter {
         }
 
         private Step writeMarker(ItemUpdate update) {
-            ConditionalWriteResult<PartitionHead> outcome = heads.update(partition, update);
-            if (outcome instanceof ConditionalWriteResult.ConditionFailed<PartitionHead> failed) {
-                return plan.afterConflict(failed.current());
-            }
-            PartitionHead head = ((ConditionalWriteResult.Applied<PartitionHead>) outcome).item();
-            tails.appended(topic, partition, head, 1);
-            return plan.afterMarker(head);
+            return switch (heads.update(partition, update)) {
+                case ConditionalWriteResult.ConditionFailed(var current) -> plan.afterConflict(current);
+                case ConditionalWriteResult.Applied(var head) -> {
+                    tails.appended(topic, partition, head, 1);
+                    yield plan.afterMarker(head);
+                }
+            };
         }
 
         private Step updateHead(ItemUpdate update) {

@@ -104,12 +104,13 @@ final class TransactionStateUpdater {
                     if (deadline.hasPassed(clock)) {
                         return ResultOrError.failure(TOO_LATE);
                     }
-                    ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
-                    if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
-                        return ResultOrError.of(applied.item());
+                    Optional<TransactionItem> current;
+                    switch (write(item, write.item())) {
+                        case ConditionalWriteResult.Applied(var written) -> {
+                            return ResultOrError.of(written);
+                        }
+                        case ConditionalWriteResult.ConditionFailed(var stored) -> current = stored;
                     }
-                    Optional<TransactionItem> current =
-                            ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
                     // The stored state has changed. Retry, unless the retry could change a later transaction:
                     // 1. The transaction ended or the epoch changed after this request read the store (not the cache).
                     // 2. The producer has begun a newer transaction with the same epoch.
