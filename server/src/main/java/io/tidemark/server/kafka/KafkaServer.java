@@ -7,7 +7,6 @@ import io.tidemark.TidemarkServices;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.MemoryBudget;
-import io.tidemark.concurrent.Scheduler;
 import io.tidemark.produce.AvoidableWrites;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.pacing.EarlyFlushCause;
@@ -101,7 +100,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private final MemoryBudget fetchMemory;
     private final GroupBudgets groupMemory;
 
-    /** Is always empty. Its metrics stay, because dashboards may name them. */
     private KafkaServer(
             ServerSocketChannel socket,
             TidemarkServices services,
@@ -122,7 +120,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.servers = servers;
         this.workers = new WorkerPool(MAX_WORKERS, environment.threads("kafka-worker"));
         this.appenders = new WorkerPool(MAX_APPENDS, environment.threads("kafka-append"));
-        this.writer = services.log().intervalWriters().apply(Scheduler.on(environment.schedulerOn(appenders)));
+        this.writer = services.log().intervalWriters().apply(environment.schedulerOn(appenders));
         this.earlyClients = new EarlyClients(environment.clock());
         this.traffic = new TrafficMetrics(environment.clock());
         this.quotas = new ClientQuotas(
