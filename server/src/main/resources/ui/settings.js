@@ -112,7 +112,9 @@ function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, conf
     }
     const changed = configs.map((config) => (config.name === name ? { name, value: next } : config));
     const isRetention = RETENTION.includes(name) && (name === 'cleanup.policy' ? /^(delete|compact|[, ])*$/ : /^[-+]?\d+$/).test(next);
-    redraw(effect, isRetention ? `Retention: ${retention(changed)}.` : withUnit(name, next));
+    const startsCompaction = isRetention && limits(changed).isCompacted && !limits(configs).isCompacted;
+    redraw(effect, isRetention ? `Retention: ${retention(changed)}.` : withUnit(name, next),
+      startsCompaction && ' Compaction deletes all records without a key.');
   }
 
   preview();
@@ -121,7 +123,7 @@ function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, conf
 
 function hintFor(name) {
   const hint = { ms: 'such as 90s, 30d or 1y', bytes: 'such as 500MB or 2GiB', index: 'true or false', compression: 'zstd or none' }[name.split('.').at(-1)];
-  return name === 'retention.ms' ? `${hint}, or forever` : hint;
+  return { 'retention.ms': `${hint}, or forever`, 'retention.bytes': `${hint}, or unlimited` }[name] ?? hint;
 }
 
 /** Returns a number of milliseconds or bytes in a larger unit; undefined for other values. */

@@ -15,18 +15,25 @@ const TIME_UNITS = [
 const MONTHS_OR_MINUTES = /(?:^|[^\d hH]) *\d+ *M(?![a-zA-Z])/;
 
 /** In these configs, -1 means no limit. */
-const canBeForever = (name) => name.endsWith('retention.ms');
+const canBeUnlimited = (name) => /retention\.(ms|bytes)$/.test(name);
 
 /**
- * Returns the value of a config without its unit. Throws if a time is unclear. Any other text stays as it is, so the API says
- * what is wrong with it.
+ * Returns the value of a config without its unit. Throws if a time or a size is unclear. Any other text stays as it is, so the
+ * API says what is wrong with it.
  */
 export function configValue(name, text) {
-  if (!name.endsWith('.ms')) {
-    return String((name.endsWith('.bytes') ? bytes(text) : undefined) ?? text);
-  }
-  if (canBeForever(name) && text.toLowerCase() === 'forever') {
+  if (canBeUnlimited(name) && ['forever', 'unlimited'].includes(text.toLowerCase())) {
     return '-1';
+  }
+  if (name.endsWith('.bytes') && !/^[-+]?\d+$/.test(text)) {
+    const value = bytes(text);
+    if (value === undefined) {
+      throw new Error(`${name} needs a size, such as 500MB or 2GiB${canBeUnlimited(name) ? ', or unlimited' : ''}.`);
+    }
+    return String(value);
+  }
+  if (!name.endsWith('.ms')) {
+    return text;
   }
   if (MONTHS_OR_MINUTES.test(text)) {
     throw new Error(`${text} can mean months or minutes. Write min for minutes, or days, such as 30d.`);
@@ -34,15 +41,15 @@ export function configValue(name, text) {
   // Zero is the same in each unit, and a negative number is no time.
   const value = /^(0|-\d+)$/.test(text) ? text : milliseconds(text.toLowerCase());
   if (value === undefined) {
-    throw new Error(`${name} needs a whole number with a unit: ms, s, min, h, d, w or y. For example, write 30d${canBeForever(name) ? ', or forever' : ''}.`);
+    throw new Error(`${name} needs a whole number with a unit: ms, s, min, h, d, w or y. For example, write 30d${canBeUnlimited(name) ? ', or forever' : ''}.`);
   }
   return String(value);
 }
 
 /** Returns the value of a config as `configValue` reads it, such as "7 days". */
 export function configText(name, value) {
-  if (canBeForever(name) && value === '-1') {
-    return 'forever';
+  if (canBeUnlimited(name) && value === '-1') {
+    return name.endsWith('.ms') ? 'forever' : 'unlimited';
   }
   if (!name.endsWith('.ms') || !/^[1-9]\d*$/.test(value)) {
     return value;

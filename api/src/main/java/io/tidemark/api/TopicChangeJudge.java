@@ -3,6 +3,7 @@ package io.tidemark.api;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.json.ConfigWords;
 import io.tidemark.api.json.Consent;
 import io.tidemark.api.json.Consent.Need;
 import io.tidemark.common.ErrorName;
@@ -54,9 +55,13 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         String name = key.name();
         return switch (key.effect()) {
             case NONE, OTHER -> Optional.empty();
-            case EXPIRES_RECORDS -> ofPolicy(CleanupPolicy.DELETE, name, after, "the records beyond ");
-            case DELAYS_COMPACTION ->
-                ofPolicy(CleanupPolicy.COMPACT, name, after, "each record but the newest of its key, after ");
+            case EXPIRES_RECORDS ->
+                ofPolicy(
+                        CleanupPolicy.DELETE,
+                        name,
+                        after,
+                        "the records beyond " + inWords(after, name) + " (" + name + ")");
+            case DELAYS_COMPACTION -> ofPolicy(CleanupPolicy.COMPACT, name, after, lossByCompaction(name, after));
             // An erasure writes tombstones into any topic.
             case EXPIRES_TOMBSTONES ->
                 ifLower(name, after, "tombstones that a reader has not seen")
@@ -76,13 +81,20 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
 
     /** Judges a limit that applies only under this policy. A new policy starts a limit that has had no effect so far. */
     private Optional<Need> ofPolicy(CleanupPolicy policy, String name, TopicConfig after, String loss) {
-        String beyond = loss + name + "=" + value(after, name);
         if (!after.cleanupPolicy().contains(policy) || limit(after, name) == Long.MAX_VALUE) {
             return Optional.empty();
         }
         return topic.config().cleanupPolicy().contains(policy)
                 ? ifLower(name, after, "records")
-                : Optional.of(need(Consent.OTHER_CLEANUP_POLICY, "cleanup.policy", after, beyond));
+                : Optional.of(need(Consent.OTHER_CLEANUP_POLICY, "cleanup.policy", after, loss));
+    }
+
+    private static String lossByCompaction(String lag, TopicConfig after) {
+        String loss = "all records without a key, and each record but the newest of its key";
+        if (limit(after, lag) == 0) {
+            return loss;
+        }
+        return loss + ", after " + inWords(after, lag) + " (" + lag + ")";
     }
 
     private Optional<Need> ifLower(String name, TopicConfig after, String loss) {
@@ -92,9 +104,14 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
     }
 
     private Need need(Consent consent, String cause, TopicConfig after, String loss) {
-        var change = new Consent.ConfigChange(cause, value(topic.config(), cause), value(after, cause), loss);
-        String reason = cause + " " + change.before() + " -> " + change.after() + " can delete " + loss + ".";
-        return new Need(consent, reason, Optional.of(change));
+        return new Need(
+                consent,
+                "Changing " + cause + " from " + inWords(topic.config(), cause) + " to " + inWords(after, cause)
+                        + " can delete " + loss + ".");
+    }
+
+    private static String inWords(TopicConfig config, String name) {
+        return ConfigWords.of(name, value(config, name));
     }
 
     private static long limit(TopicConfig config, String name) {

@@ -1,7 +1,6 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -22,18 +21,7 @@ public enum Consent {
     SKIP_RECORDS;
 
     /** Why a change needs a consent. */
-    public record Need(Consent consent, String reason, Optional<ConfigChange> change) {
-        public Need(Consent consent, String reason) {
-            this(consent, reason, Optional.empty());
-        }
-    }
-
-    /**
-     * The parts of the reason for a config, so that the web UI can show its values with units.
-     *
-     * @param deletes what the change can delete, in words
-     */
-    public record ConfigChange(String config, String before, String after, String deletes) {}
+    public record Need(Consent consent, String reason) {}
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);
@@ -58,14 +46,7 @@ public enum Consent {
     public static HttpErrorException refusal(List<Need> open) {
         ArrayNode json = StrictJsonMapper.object().arrayNode();
         for (Need need : open) {
-            ObjectNode entry =
-                    json.addObject().put("allow", need.consent().word()).put("reason", need.reason());
-            need.change()
-                    .ifPresent(change -> entry.putObject("change")
-                            .put("config", change.config())
-                            .put("before", change.before())
-                            .put("after", change.after())
-                            .put("deletes", change.deletes()));
+            json.addObject().put("allow", need.consent().word()).put("reason", need.reason());
         }
         String message = open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To agree, add "
                 + open.stream().map(need -> need.consent().word()).distinct().collect(Collectors.joining(" and "))

@@ -46,10 +46,23 @@ abstract class ConsentTest {
         api.send("DELETE", TOPIC, Map.of(), "");
         api.tidemark().topics().create(new NewTopic("orders", Optional.empty(), Map.of("retention.ms", "-1")));
 
-        assertThat(alter("retention.ms", ",'allow':[]").text()).contains("CONSENT_NEEDED", "-1 -> 604800000");
-        assertThat(alter("retention.ms", ",'allow':[]").json().at("/needs/0/change"))
-                .hasToString(
-                        "{\"config\":\"retention.ms\",\"before\":\"-1\",\"after\":\"604800000\",\"deletes\":\"records\"}");
+        assertThat(alter("retention.ms", ",'allow':[]").text()).contains("CONSENT_NEEDED", "from unlimited to 7 days");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        retention.ms=-1                           | retention.bytes=2147483648 | from unlimited to 2 GiB can
+        retention.bytes=500000000                 | retention.bytes=1234567    | from 500 MB to 1,234,567 bytes can
+        retention.ms=129600000                    | retention.ms=0             | from 1 day 12 hours to 0 can
+        cleanup.policy=compact retention.ms=60000 | cleanup.policy=delete      | beyond 1 minute (retention.ms).
+        min.compaction.lag.ms=7200000             | cleanup.policy=compact     | its key, after 2 hours (
+        """)
+    void reasonHasValuesWithUnits(String before, String change, String reason) {
+        write();
+        assertThat(alter(before, "").status()).isEqualTo(204);
+
+        assertThat(alter(change, ",'allow':[]").json().at("/needs/0/reason").asText())
+                .contains(reason);
     }
 
     @ParameterizedTest
@@ -117,8 +130,9 @@ abstract class ConsentTest {
         HttpAnswer refused = alter("cleanup.policy=compact,delete retention.ms=30", ",'allow':[]");
 
         assertThat(refused.json().path("message").asText())
-                .isEqualTo("cleanup.policy delete -> compact,delete can delete each record but the newest of its key,"
-                        + " after min.compaction.lag.ms=0. retention.ms -1 -> 30 can delete records. To agree, add"
+                .isEqualTo("Changing cleanup.policy from delete to compact,delete can delete all records without a key,"
+                        + " and each record but the newest of its key. Changing retention.ms from unlimited to"
+                        + " 30 milliseconds can delete records. To agree, add"
                         + " other_cleanup_policy and lower_retention to the list allow.");
         assertThat(needs(refused)).containsExactly("other_cleanup_policy", "lower_retention");
     }

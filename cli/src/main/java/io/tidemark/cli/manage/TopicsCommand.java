@@ -3,6 +3,7 @@ package io.tidemark.cli.manage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.apply.ApplyPlan;
+import io.tidemark.api.json.ConfigWords;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
@@ -137,7 +138,7 @@ public final class TopicsCommand implements Runnable {
         try {
             ApiCall call = ApiCall.get(ApiCall.topicPath(topic) + "/configs/retention.ms");
             long ms = api.json(call).path("value").asLong();
-            return ms < 0 ? "forever" : ms == 0 ? "0" : TypedConfigs.inWords(Duration.ofMillis(ms));
+            return ms < 0 ? "forever" : ms == 0 ? "0" : ConfigWords.of(Duration.ofMillis(ms));
         } catch (CommandFailure e) {
             return "unknown, because its configs cannot be read";
         }

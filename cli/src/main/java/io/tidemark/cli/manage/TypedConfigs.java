@@ -1,5 +1,6 @@
 package io.tidemark.cli.manage;
 
+import io.tidemark.api.json.ConfigWords;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.DurationConverter;
 import java.math.BigDecimal;
@@ -11,8 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
 
 /** Turns the times and sizes in configs, such as {@code retention.ms=7d}, into the numbers that the API takes. */
@@ -36,22 +35,10 @@ final class TypedConfigs {
                         && Long.parseLong(config.getValue().strip())
                                 < Duration.ofDays(1).toMillis())
                 .map(config -> config.getKey() + "=" + config.getValue() + " means "
-                        + inWords(Duration.ofMillis(
+                        + ConfigWords.of(Duration.ofMillis(
                                 Long.parseLong(config.getValue().strip())))
                         + ". A time can have a unit, as in 90s or 30d.")
                 .toList();
-    }
-
-    static String inWords(Duration time) {
-        return Stream.of(
-                        time.toDays() + " day",
-                        time.toHoursPart() + " hour",
-                        time.toMinutesPart() + " minute",
-                        time.toSecondsPart() + " second",
-                        time.toMillisPart() + " millisecond")
-                .filter(part -> !part.startsWith("0 "))
-                .map(part -> part.startsWith("1 ") ? part : part + "s")
-                .collect(Collectors.joining(" "));
     }
 
     private static String convert(String name, String value) {

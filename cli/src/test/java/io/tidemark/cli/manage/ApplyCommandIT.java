@@ -39,6 +39,15 @@ final class ApplyCommandIT {
     }
 
     @Test
+    void switchToCompactionNamesTheRecordsWithoutAKey() throws IOException {
+        CommandResult.of("write", "keyless", "v", "--url=" + SERVER.url());
+
+        assertThat(apply("{'topics':{'keyless':{'configs':{'cleanup.policy':'compact'}}}}", false)
+                        .err())
+                .contains("can delete all records without a key", "other_cleanup_policy");
+    }
+
+    @Test
     void topicWithRecordsIsNotBothCompactedAndGrown() throws IOException {
         String file = "{'topics':{'states':{@,'allow':['more_partitions','other_cleanup_policy']}}}";
         String compact = "'configs':{'cleanup.policy':'compact'}";

@@ -53,7 +53,7 @@ class ManageCommandsIT {
 
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.err())
-                .contains("retention.ms 2592000000 -> 86400000 can delete records. Nothing was changed.", "--yes");
+                .contains("retention.ms from 30 days to 1 day can delete records. Nothing was changed.", "--yes");
         assertThat(result("topics configure shrinking retention.ms=31d").err()).isEmpty();
         run("topics configure shrinking retention.ms=1d --yes");
         assertThat(run("topics describe shrinking --format table")).containsPattern("retention.ms +86400000");
@@ -70,6 +70,14 @@ class ManageCommandsIT {
         assertThat(run("topics describe growing")).doesNotContain("segment.ms");
         assertThat(result("topics configure growing --partitions 10 --yes"))
                 .isEqualTo(new CommandResult(0, "The topic growing has 10 partitions.\n", ""));
+    }
+
+    @Test
+    void switchToCompactionNamesTheRecordsWithoutAKey() {
+        run("write keyless v");
+
+        assertThat(result("topics configure keyless cleanup.policy=compact").err())
+                .contains("can delete all records without a key", "--yes");
     }
 
     @Test

@@ -32,15 +32,42 @@ class ConsentPageIT extends PageWithLogins {
         user.click("Save");
 
         assertThat(user.sees("dialog", QUESTION))
-                .contains("Changing retention.ms from forever to 2 days can delete records.")
+                .contains("Changing retention.ms from unlimited to 2 days can delete records.")
                 .doesNotContain("172800000", "becomes");
         user.looksAt("consent");
         browser.press("Enter");
         user.sees(PROBLEM, "Nothing was changed");
         assertThat(config("retention.ms")).isEqualTo("-1");
         user.click("Save");
-        user.confirm("Go on");
+        user.confirm("Continue");
         assertThat(config("retention.ms")).isEqualTo("172800000");
+    }
+
+    @Test
+    void switchToCompactionSaysThatRecordsWithoutAKeyAreDeleted() throws IOException {
+        write(topic, "no key");
+        edit("cleanup.policy", "compact");
+        user.sees("dialog .effect", "Compaction deletes all records without a key.");
+
+        user.click("Save");
+
+        assertThat(user.sees("dialog", QUESTION)).contains("can delete all records without a key");
+        user.looksAt("consent-compact");
+        assertThat(config("cleanup.policy")).isEqualTo("delete");
+    }
+
+    @Test
+    @Nightly
+    void sizeLimitIsShownWithItsUnitAndCanBeUnlimitedAgain() {
+        edit("retention.bytes", "2GiB");
+        user.click("Save");
+        user.sees("dialog", "from unlimited to 2 GiB");
+        user.confirm("Continue");
+
+        edit("retention.bytes", "unlimited");
+        user.confirm("Save");
+
+        user.sees(".configs", "retention.bytes unlimited");
     }
 
     @ParameterizedTest
@@ -60,7 +87,7 @@ class ConsentPageIT extends PageWithLogins {
 
         assertThat(user.sees("dialog", QUESTION)).contains(name);
         assertThat(config(name)).isEqualTo("1728000000");
-        user.confirm("Go on");
+        user.confirm("Continue");
         assertThat(config(name)).isEqualTo("86400000");
     }
 
@@ -71,7 +98,7 @@ class ConsentPageIT extends PageWithLogins {
 
         user.sees("dialog", QUESTION);
         assertThat(partitions()).isOne();
-        user.confirm("Go on");
+        user.confirm("Continue");
 
         user.sees(".subtitle", "6 partitions");
         assertThat(user.texts(".partitions tbody tr")).hasSize(6);

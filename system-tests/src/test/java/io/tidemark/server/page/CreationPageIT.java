@@ -119,7 +119,7 @@ final class CreationPageIT extends PageWithLogins {
 
         user.click("Save");
         if (!stored.equals("-1")) {
-            user.click("Go on");
+            user.click("Continue");
         }
 
         user.sees("#done", "Saved");

@@ -92,7 +92,7 @@ class TopicsPageIT extends PageWithLogins {
         user.sees("dialog", "records kept for 36 hours");
         user.looksAt("config");
         browser.press("Enter");
-        user.confirm("Go on");
+        user.confirm("Continue");
         user.sees(".subtitle", "records kept for 36 hours");
         assertThat(retention().path("value").asText()).isEqualTo("129600000");
 
