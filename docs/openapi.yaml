@@ -1323,6 +1323,7 @@ paths:
       operationId: deleteSubscription
       tags: [admin]
       summary: Delete a subscription
+      description: A redrive cannot be deleted on its own, because it records which dead letters were sent again.
       responses:
         "204":
           description: the subscription, its redrive and its replay were deleted; its dead letters are kept
@@ -1421,8 +1422,8 @@ paths:
       tags: [admin]
       summary: Resend the dead letters to the function
       description: |
-        Sends the dead letters that currently exist and have not been resent yet. The `redrive` subscription of the
-        dead-letter topic shows the progress. If there are no new dead letters, the response has a `warning`.
+        Sends the dead letters that currently exist and have not been resent yet. The subscription's `redrive` field
+        shows the progress. If there are no new dead letters, the response has a `warning`.
       responses:
         "200":
           description: the subscription
@@ -1447,7 +1448,8 @@ paths:
       description: |
         The fields select records in the same way as in a read. A subscription named `<name>-replay` sends the records,
         each with the `tidemark-replay` header. Until that subscription is DONE, repeating the request has no effect,
-        and a different replay request is rejected. If the range contains no records, the response has a `warning`. See
+        and a different replay request is rejected, unless the request sets `restart`. The response has a `warning` if
+        the range contains no records, or if the replay already exists and is paused. See
         `docs/reference/delivery.md#replays`.
       requestBody:
         required: true
@@ -1475,6 +1477,13 @@ paths:
                   description: an array of up to 10 patterns, or that array as a JSON string
                 decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
                 parse: {type: [string, array, "null"], items: {type: string}}
+                search: {type: [string, "null"]}
+                regex: {type: [string, "null"]}
+                exclude: {type: [string, array, "null"], items: {type: string}}
+                ignore_case: {type: [boolean, "null"]}
+                restart:
+                  description: replaces a replay that is not DONE, and begins at `from` with a new mark
+                  type: [boolean, "null"]
               examples:
                 - {from: "2026-12-21T09:00:00Z", to: "2026-12-21T10:00:00Z", where: city=Oslo}
       responses:
@@ -4250,8 +4259,12 @@ components:
           $ref: "#/components/schemas/KafkaError"
         kafka_error_code: {type: integer}
         error_name: {$ref: "#/components/schemas/ErrorName"}
-        field: {type: string, description: "only with UNKNOWN_FIELD and DECIMAL_MARK_NEEDED, or as `key` or `value` with a `reason`"}
-        reason: {type: string, description: "only if the key or the value of a record is invalid: the message without the record's position"}
+        field: {type: string, description: "only with UNKNOWN_FIELD and DECIMAL_MARK_NEEDED, or with a `reason`"}
+        reason:
+          description: |
+            What is wrong with `field`. For the `key` or `value` of a record, it is the message without the record's
+            position. For a query parameter or a field of the body, it is the part of the message that follows the name.
+          type: string
         value: {type: string, description: only with DECIMAL_MARK_NEEDED}
         needs:
           description: only with CONSENT_NEEDED
@@ -4262,16 +4275,6 @@ components:
             properties:
               allow: {$ref: "#/components/schemas/Consent"}
               reason: {type: string, description: a sentence for the user}
-              change:
-                description: only for a config. It has the parts of the reason.
-                type: object
-                required: [config, before, after, deletes]
-                properties:
-                  config: {type: string}
-                  before: {type: string}
-                  after: {type: string}
-                  deletes: {type: string, description: "what the change can delete, in words"}
-                additionalProperties: false
             additionalProperties: false
         error: {type: object, description: "only below `/iceberg`: the error in the form of Iceberg"}
         partition_id: {type: integer, format: int32, description: "only from the check of a `condition`, with `offset`"}
@@ -4637,7 +4640,7 @@ components:
       description: |
         WAITING means that errors hold records back: three tries in a row have failed, or the last one has and the next
         record is a minute old or has used all its tries. It is tried again within 15 minutes, or at once after `:resume`.
-        Only a replay is ever DONE.
+        Only a replay or a redrive is ever DONE.
       enum: [ACTIVE, PAUSED, WAITING, DONE]
     Subscription:
       type: object
@@ -4684,15 +4687,32 @@ components:
         replay:
           description: only if this is a replay. Its times are epoch milliseconds.
           type: object
-          required: [subscription_name, mark, handled, uncompared, from, to, conditions]
+          required: [subscription_name, mark, handled, uncompared, held_back, from, to, conditions]
           properties:
             subscription_name: {type: string, description: the subscription whose records it sends again}
             mark: {type: integer, format: int64, description: "its start, and the value of the header `tidemark-replay`"}
             handled: {type: integer, format: int64, description: how many records the function has handled}
             uncompared: {type: integer, format: int64, description: how many records it has left out because its conditions could not parse or compare them}
+            held_back: {type: integer, format: int64, description: how many offsets it can read only when an open transaction has ended}
             from: {type: integer, format: int64}
             to: {type: [integer, "null"], format: int64}
             conditions: {type: string, description: "the other fields of its request as JSON; empty without any; a fixed text once it is DONE and an hour old"}
+          additionalProperties: false
+        pending_dead_letters:
+          description: |
+            The dead letters that no redrive has sent yet, including those of replays, counted from the offsets of the
+            dead-letter topic. Absent for a replay, and if `dead_letters` is false.
+          type: integer
+          format: int64
+        redrive:
+          description: only after the first redrive
+          type: object
+          required: [state, lag, failed_again, last_error]
+          properties:
+            state: {$ref: "#/components/schemas/SubscriptionState"}
+            lag: {type: integer, format: int64, description: how many dead letters it has left to send}
+            failed_again: {type: integer, format: int64, description: "how many became dead letters again, in all redrives"}
+            last_error: {type: string, description: "why its last call failed; empty if that succeeded, or if it is DONE"}
           additionalProperties: false
         reason:
           description: in the state WAITING, a sentence that says where the subscription waits, and why
@@ -4724,7 +4744,7 @@ components:
           description: how often the function has failed for the next record alone
           type: integer
         dead_letters:
-          description: number of dead letters since the subscription was created
+          description: number of dead letters since the subscription was created, without those of its replays
           type: integer
           format: int64
         skipped:

@@ -10,7 +10,9 @@ import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.RecordFilter;
 import io.tidemark.delivery.RecordFilter.Verdict;
+import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.range.Uncompared;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
@@ -32,7 +34,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
             List<String> known = Stream.concat(RouteTable.RANGE_PARAMETERS.stream(), Stream.of(WILDCARDS))
                     .toList();
             QueryParameters fields = QueryParameters.ofFields(
-                    JsonFieldReader.ofBody(conditions, known).texts("", "filters", "parse"));
+                    JsonFieldReader.ofBody(conditions, known).texts("", "filters", "parse", "exclude"));
             QueryParameters compiled = PatternFilter.withoutWhere(fields);
             if (!fields.flag(WILDCARDS) && hasWildcard(fields)) {
                 throw fields.invalid(
@@ -41,7 +43,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                                 + " Delete the replay, and start it again with the value in double quotes");
             }
             return ResultOrError.of(RangeFilters.of(compiled, schemas)
-                    .<RecordFilter>map(read -> delivered -> test(read, delivered.record()))
+                    .<RecordFilter>map(read -> delivered -> test(read, withoutMark(delivered.record())))
                     .orElse(RecordFilter.ALL));
         } catch (HttpErrorException e) {
             return ResultOrError.failure(KafkaError.INVALID_REQUEST, String.valueOf(e.getMessage()));
@@ -53,6 +55,14 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                 .flatMap(text -> Condition.parse(text).alternatives().stream())
                 .flatMap(List::stream)
                 .anyMatch(Condition::hasWildcard);
+    }
+
+    /** A text search also looks at headers. It must not find the one that the replay itself has added. */
+    private static StoredRecord withoutMark(StoredRecord record) {
+        List<RecordHeader> headers = record.headers().stream()
+                .filter(header -> !header.name().equals(Replay.HEADER))
+                .toList();
+        return new StoredRecord(record.offset(), record.timestampMs(), record.key(), record.value(), headers);
     }
 
     private static Verdict test(io.tidemark.range.RecordFilter read, StoredRecord record) {

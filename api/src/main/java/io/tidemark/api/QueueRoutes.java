@@ -151,7 +151,7 @@ final class QueueRoutes {
                     .orElseThrow(() -> HttpErrorException.badRequest(
                             "Dead letters go to the topic dlq.<group id>, but with this id that is no valid name. Set"
                                     + " the group's " + GroupConfigKey.DEAD_LETTER_TOPIC.configName()
-                                    + " first, or send \"dead_letters\":false."));
+                                    + " first, or create the queue without dead letters (\"dead_letters\":false)."));
             rights.require(AclOperation.WRITE, ResourceType.TOPIC, topic.value());
         }
         return missing;

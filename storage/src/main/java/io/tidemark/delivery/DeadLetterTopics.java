@@ -75,7 +75,7 @@ public final class DeadLetterTopics {
         return ResultOrError.failure(
                 KafkaError.INVALID_REQUEST,
                 "The topic for dead letters would be called " + name + ", which is longer than " + TopicName.MAX_LENGTH
-                        + " characters. Choose a shorter name for the subscription, or dead_letters=false.");
+                        + " characters. Choose a shorter name for the subscription, or turn its dead letters off.");
     }
 
     /** Creates the topic for dead letters, unless it already exists. */

@@ -7,7 +7,6 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
-import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.range.PageLimits;
@@ -36,9 +35,12 @@ record ReplayStarter(
     private static final PageLimits ONE_OFFSET =
             new PageLimits(1, 1, record -> Integer.MAX_VALUE, RequestDeadline.NONE);
 
-    /** The same request again completes a replay that has not ended, and starts a new one after that. */
+    /**
+     * Starts a new replay in place of the last one, if that is replaceable. Otherwise the same request completes the
+     * start of the last one, and another request is refused.
+     */
     ResultOrError<Subscription> start(
-            Topic topic, Subscription owner, Replay.Selection wanted, Predicate<Subscription> isDone) {
+            Topic topic, Subscription owner, Replay.Selection wanted, Predicate<Subscription> isReplaceable) {
         if (owner.isRedrive()
                 || owner.isReplay()
                 || Replay.nameFor(owner.name()).isEmpty()) {
@@ -50,7 +52,7 @@ record ReplayStarter(
         if (last.isPresent() && !last.get().isReplay()) {
             return refused("The replay needs the name " + last.get().name() + ", but another subscription has it.");
         }
-        Optional<Subscription> running = last.filter(isDone.negate());
+        Optional<Subscription> running = last.filter(isReplaceable.negate());
         if (running.flatMap(Subscription::replay)
                 .filter(replay -> !replay.selection().equals(wanted))
                 .isPresent()) {
@@ -93,7 +95,12 @@ record ReplayStarter(
                 });
     }
 
-    /** Reads one page backwards. If that does not reach the range, the end of the log is right too, but slower. */
+    /**
+     * Reads one page backwards. If that does not reach the range, the end of the log is right too, but slower.
+     *
+     * <p>The end can lie above the last stable offset. An open transaction holds back all later records, also committed
+     * ones, so the replay must wait for it.
+     */
     private long end(Topic topic, int partition, Replay.Selection wanted) {
         RangeQuery query = new RangeQuery(
                 new RangeSelection(
@@ -101,7 +108,7 @@ record ReplayStarter(
                         Set.of(partition),
                         Optional.of(wanted.fromMs()),
                         Optional.of(wanted.toMs()),
-                        IsolationLevel.READ_COMMITTED),
+                        IsolationLevel.READ_UNCOMMITTED),
                 Optional.empty(),
                 RangeQuery.Order.NEWEST,
                 /* follows= */ false);
@@ -114,6 +121,6 @@ record ReplayStarter(
                     .max()
                     .orElse(0);
         }
-        return startFinder.find(topic, partition, Settings.LATEST);
+        return startFinder.highWatermark(topic, partition);
     }
 }

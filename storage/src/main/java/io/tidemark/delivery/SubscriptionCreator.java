@@ -105,17 +105,22 @@ public record SubscriptionCreator(
                         topic))
                 .map(stored -> {
                     store.updateFollowersOf(stored);
-                    existing.filter(old -> !old.equals(stored)).ifPresent(old -> announce(stored, topic));
+                    existing.filter(old -> !old.equals(stored)).ifPresent(old -> announce(old, stored, topic));
                     return stored;
                 });
     }
 
-    /** Gives each cursor a new revision, so that a running delivery reads the settings before its next call. */
-    private void announce(Subscription owner, Topic topic) {
+    /**
+     * Gives each cursor a new revision, so that a running delivery reads the settings before its next call. Another
+     * function inherits neither the used tries nor the retry delay of the old one.
+     */
+    private void announce(Subscription before, Subscription owner, Topic topic) {
+        boolean isSameFunction =
+                before.settings().function().equals(owner.settings().function());
         Stream.concat(Stream.of(owner), store.followersOf(owner).stream())
                 .forEach(each -> forEachPartition(topic, number -> {
                     PartitionId partition = new PartitionId(each.topicId(), number);
-                    store.changeCursor(each, partition, cursor -> cursor);
+                    store.changeCursor(each, partition, cursor -> isSameFunction ? cursor : cursor.withoutFailures());
                     store.wake(partition);
                 }));
     }

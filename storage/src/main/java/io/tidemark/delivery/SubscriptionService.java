@@ -6,6 +6,7 @@ import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.JoinedTasks;
 import io.tidemark.concurrent.ParallelTaskRunner;
+import io.tidemark.delivery.SubscriptionStatus.DeadLetters;
 import io.tidemark.delivery.subscription.RedriveStore;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.PartitionHead;
@@ -125,17 +126,19 @@ public final class SubscriptionService {
         return creation.put(request, maxPartitions, startsPaused);
     }
 
-    /** Returns the subscriptions of a topic, sorted by name. */
+    /** Returns the subscriptions of a topic, sorted by name. A redrive is only a part of its owner's status. */
     public ResultOrError<List<SubscriptionStatus>> list(TopicName topic) {
         return topics.describe(topic)
                 .map(found -> store.list(Optional.of(found.id())).stream()
+                        .filter(subscription -> !subscription.isRedrive())
                         .map(subscription -> status(found, subscription))
                         .toList());
     }
 
-    /** Returns the subscriptions of all wanted topics without their progress, sorted by topic and name. */
+    /** Returns the subscriptions of all wanted topics without progress and redrives, sorted by topic and name. */
     public List<Subscription> listAll(Predicate<TopicName> isWanted) {
         return store.list(Optional.empty()).stream()
+                .filter(subscription -> !subscription.isRedrive())
                 .filter(subscription -> isWanted.test(subscription.topic()) && hasItsTopic(subscription))
                 .sorted(Comparator.comparing(Subscription::topic)
                         .thenComparing(each -> each.name().value()))
@@ -170,7 +173,35 @@ public final class SubscriptionService {
                 number -> read(subscription, number, (progress, log) -> progress)
                         .or(() -> subscription.replay().map(any -> SubscriptionStatus.Progress.unstarted(number)))
                         .ifPresent(found -> partitions.put(number, found)));
-        return new SubscriptionStatus(subscription, List.copyOf(partitions.values()));
+        return new SubscriptionStatus(subscription, List.copyOf(partitions.values()), deadLetters(subscription));
+    }
+
+    private Optional<DeadLetters> deadLetters(Subscription subscription) {
+        if (subscription.isReplay() || subscription.isRedrive()) {
+            return Optional.empty();
+        }
+        // A user can delete the topic. The next dead letter creates it again.
+        return subscription
+                .deadLetters()
+                .map(name -> topics.describe(name)
+                        .toOptional()
+                        .map(this::deadLettersIn)
+                        .orElseGet(() -> new DeadLetters(0, Optional.empty())));
+    }
+
+    private DeadLetters deadLettersIn(Topic letters) {
+        Optional<SubscriptionStatus> redrive =
+                store.find(letters.id(), RedriveStore.NAME).map(found -> status(letters, found));
+        long redriven = redrive.flatMap(found -> found.partitions().stream().findFirst())
+                .map(progress -> progress.cursor().next())
+                .orElse(0L);
+        long pending = reader.read(letters.partition(0), snapshot -> {
+                    long first = Math.max(redriven, snapshot.logStartOffset());
+                    long end = Math.max(first, snapshot.lastStableOffset());
+                    return snapshot.head().offsets().dropped().keptBetween(first, end);
+                })
+                .orElse(0L);
+        return new DeadLetters(pending, redrive);
     }
 
     private <T> Optional<T> read(
@@ -200,7 +231,9 @@ public final class SubscriptionService {
         long deleted = cursor.isLeased(now) ? 0 : dropped.keptBetween(cursor.next(), Math.min(next, end));
         Totals totals = cursor.totals().plus(deleted, 0, 0);
         SubscriptionCursor shown = cursor.isLeased(now) ? cursor : cursor.with(Optional.empty());
-        return new SubscriptionStatus.Progress(partition.partition(), shown.with(totals), lag, behind);
+        long until = cursor.until().orElse(end);
+        long heldBack = dropped.keptBetween(Math.min(Math.max(next, end), until), until);
+        return new SubscriptionStatus.Progress(partition.partition(), shown.with(totals), lag, behind, heldBack);
     }
 
     /**
@@ -252,7 +285,7 @@ public final class SubscriptionService {
                 partition,
                 cursor -> isForwardOnly && cursor.next() > offset
                         ? cursor
-                        : cleared(cursor).soughtTo(offset));
+                        : cursor.withoutFailures().soughtTo(offset));
         store.wake(partition);
     }
 
@@ -286,11 +319,7 @@ public final class SubscriptionService {
 
     /** Pauses a subscription, its redrive and its replay. Does not interrupt a running invocation of its function. */
     public ResultOrError<Subscription> pause(TopicName topic, String name) {
-        return change(
-                topic,
-                name,
-                true,
-                cursor -> cursor.with(State.PAUSED, cleared(cursor).attempts()));
+        return change(topic, name, true, cursor -> cursor.with(State.PAUSED, Attempts.NONE));
     }
 
     /** Returns whether a call of a subscription, its redrive or its replay may be running. A call holds a lease until it ends. */
@@ -309,11 +338,7 @@ public final class SubscriptionService {
 
     /** Resumes a subscription, its redrive and its replay, if they are paused, or back off after a failed invocation. */
     public ResultOrError<Subscription> resume(TopicName topic, String name) {
-        return change(
-                topic,
-                name,
-                false,
-                cursor -> cursor.with(State.ACTIVE, cleared(cursor).attempts()));
+        return change(topic, name, false, cursor -> cursor.with(State.ACTIVE, Attempts.NONE));
     }
 
     private ResultOrError<Subscription> change(
@@ -337,14 +362,6 @@ public final class SubscriptionService {
                         })));
     }
 
-    /**
-     * Returns a copy of the cursor without its failure counts and retry delay, so that delivery can continue at once. A
-     * paused cursor stays paused.
-     */
-    private static SubscriptionCursor cleared(SubscriptionCursor cursor) {
-        return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);
-    }
-
     /** Deletes a subscription with its redrive and its replay, but keeps the topic with its dead letters. */
     public ResultOrError<Subscription> delete(TopicName topic, String name) {
         return topics.describe(topic).then(found -> SubscriptionName.parse(name).then(valid -> delete(found, valid)));
@@ -353,6 +370,10 @@ public final class SubscriptionService {
     /** Looks for cursors even if the subscription is gone, so that a repeated call completes one that has crashed. */
     private ResultOrError<Subscription> delete(Topic topic, SubscriptionName name) {
         Optional<Subscription> subscription = store.find(topic.id(), name);
+        if (subscription.filter(Subscription::isRedrive).isPresent()) {
+            return SubscriptionCreator.refused("A redrive cannot be deleted, because the next one would send the"
+                    + " handled dead letters again. To stop it, pause it or its subscription.");
+        }
         subscription.ifPresent(store::delete);
         creation.forEachPartition(
                 topic,
@@ -399,9 +420,11 @@ public final class SubscriptionService {
      * Sends the selected records to the function of a subscription again, also while it is paused. The subscription
      * itself does not move.
      *
+     * @param restarts whether it replaces a replay that has not ended
      * @return the second subscription, which delivers them
      */
-    public ResultOrError<SubscriptionStatus> replay(TopicName topic, String name, Replay.Selection wanted) {
+    public ResultOrError<SubscriptionStatus> replay(
+            TopicName topic, String name, Replay.Selection wanted, boolean restarts) {
         return filters.of(List.of(), wanted.conditions())
                 .then(valid -> topics.describe(topic))
                 .then(found -> find(found, name)
@@ -409,7 +432,7 @@ public final class SubscriptionService {
                                 found,
                                 owner,
                                 wanted,
-                                last -> status(found, last).isDone()))
+                                last -> restarts || status(found, last).isDone()))
                         .map(replay -> status(found, replay)));
     }
 

@@ -22,10 +22,18 @@ record SubscriptionStartOffsetLookup(ListOffsetsService listOffsets) {
      * @throws StoreUnavailableException if the store does not answer
      */
     long find(Topic topic, int partition, long start) {
+        return find(topic, partition, start, IsolationLevel.READ_COMMITTED);
+    }
+
+    long highWatermark(Topic topic, int partition) {
+        return find(topic, partition, Settings.LATEST, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    private long find(Topic topic, int partition, long start, IsolationLevel isolation) {
         TopicPartition name = new TopicPartition(topic.name(), partition);
         ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(name, start, Optional.empty());
         ResultOrError<Long> answer = listOffsets
-                .findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
+                .findOffsetsOrEnd(new ListOffsetsRequest(isolation, false, List.of(entry)))
                 .get(0);
         return answer.orElseThrow(refusal -> StoreUnavailableException.withAdvice(refusal.message()));
     }

@@ -10,8 +10,21 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A subscription with its progress in each partition, in the order of the partitions. */
-public record SubscriptionStatus(Subscription subscription, List<Progress> partitions) {
+/**
+ * A subscription with its progress in each partition, in the order of the partitions.
+ *
+ * @param deadLetters empty for a replay, a redrive, and a subscription that keeps no dead letters
+ */
+public record SubscriptionStatus(
+        Subscription subscription, List<Progress> partitions, Optional<DeadLetters> deadLetters) {
+
+    /**
+     * The state of a subscription's dead-letter topic. The cursors cannot tell it, because each replay has new ones.
+     *
+     * @param pending number of offsets in that topic that no redrive has passed
+     * @param redrive empty before the first redrive
+     */
+    public record DeadLetters(long pending, Optional<SubscriptionStatus> redrive) {}
 
     /**
      * The progress in one partition.
@@ -19,8 +32,10 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
      * @param lag number of offsets from the next record to deliver up to the last committed record
      * @param behind age of the next record to deliver; empty if all records are delivered, or if the record has no
      *     timestamp
+     * @param heldBack number of offsets of a replay that it cannot read before an open transaction has ended
      */
-    public record Progress(int partition, SubscriptionCursor cursor, long lag, Optional<Duration> behind) {
+    public record Progress(
+            int partition, SubscriptionCursor cursor, long lag, Optional<Duration> behind, long heldBack) {
         /** From this many failures on, the pause before the next try is at least a minute. */
         private static final int LASTING_FAILURES = 3;
 
@@ -31,7 +46,7 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
             Attempts why = new Attempts(0, 0, 0, Instant.EPOCH, 0, "the replay has not started. Repeat its request");
             SubscriptionCursor none = new SubscriptionCursor(
                     0, 0, State.WAITING, Optional.empty(), why, new Totals(0, 0), Optional.empty(), 0);
-            return new Progress(partition, none, 0, Optional.empty());
+            return new Progress(partition, none, 0, Optional.empty(), 0);
         }
 
         /**
@@ -65,6 +80,7 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
         return subscription.isReplay()
                 && partitions.stream()
                         .allMatch(each -> each.lag() == 0
+                                && each.heldBack() == 0
                                 && each.cursor().until().isPresent()
                                 && each.cursor().lease().isEmpty());
     }

@@ -194,6 +194,11 @@ public record SubscriptionCursor(
         return new SubscriptionCursor(subscription, next, state, newLease, attempts, totals, until, revision);
     }
 
+    /** Drops the failure counts and the retry delay, so that delivery can continue at once. Keeps a pause. */
+    public SubscriptionCursor withoutFailures() {
+        return with(state == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);
+    }
+
     /** Keeps a pause and the end of this cursor. */
     public SubscriptionCursor withProgressOf(SubscriptionCursor other) {
         return at(other.next)

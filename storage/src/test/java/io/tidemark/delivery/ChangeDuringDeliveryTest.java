@@ -71,6 +71,21 @@ final class ChangeDuringDeliveryTest {
         assertThat(env.functions).containsExactly("function", "fixed");
     }
 
+    @Test
+    void newFunctionIsCalledAtOnceAlthoughTheOldOneHasALongRetryDelay() {
+        env.subscribe();
+        env.append(0, "a");
+        env.answer(_ -> new Answer.Unavailable("cannot connect", false));
+        env.passes(Duration.ofMinutes(10));
+        env.answer(_ -> new Answer.Handled());
+
+        configure("fixed", List.of());
+        env.deliver();
+
+        assertThat(env.functions).endsWith("fixed");
+        assertThat(env.progress(0).lag()).isZero();
+    }
+
     @ParameterizedTest
     @EnumSource
     void pauseKeepsTheResultOfTheRunningCall(Kind kind) {
@@ -191,7 +206,7 @@ final class ChangeDuringDeliveryTest {
 
     private void replay() {
         value(subscriptions.replay(
-                TOPIC, NAME, new Replay.Selection(0, env.log.clock().millis() + 1, "")));
+                TOPIC, NAME, new Replay.Selection(0, env.log.clock().millis() + 1, ""), /* restarts= */ false));
     }
 
     private void erase(String topic) {

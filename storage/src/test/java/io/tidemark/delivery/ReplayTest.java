@@ -19,6 +19,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
@@ -172,7 +173,7 @@ final class ReplayTest {
 
         assertThat(replay()).isEqualTo(first);
         assertThat(subscriptions
-                        .replay(TOPIC, NAME, new Replay.Selection(0, 200, ""))
+                        .replay(TOPIC, NAME, new Replay.Selection(0, 200, ""), /* restarts= */ false)
                         .toString())
                 .contains("has not ended");
         env.deliver();
@@ -184,6 +185,86 @@ final class ReplayTest {
     }
 
     @Test
+    void restartReplacesAPausedReplayAndBeginsAgainWithAHigherMark() {
+        append(env, 0, 110);
+        append(env, 1, 120);
+        subscribeAtTheEnd(env);
+        Subscription first = replay().subscription();
+        env.run(new SubscriptionAndPartition(new PartitionId(first.topicId(), 0), first.name()));
+        value(subscriptions.pause(TOPIC, REPLAY));
+        assertThat(replay().state()).isEqualTo(State.PAUSED);
+
+        value(subscriptions.replay(TOPIC, NAME, RANGE, /* restarts= */ true));
+        env.deliver();
+
+        long mark = first.replay().orElseThrow().mark();
+        assertThat(env.received)
+                .map(each -> text(each) + " " + (marks(each).getFirst() - mark))
+                .containsExactlyInAnyOrder("at 110 0", "at 110 1", "at 120 1");
+        assertThat(status().isDone()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replayWaitsForAnOpenTransactionThatHoldsRecordsOfItsRangeBack(boolean commits) {
+        subscribeAtTheEnd(env);
+        value(subscriptions.pause(TOPIC, NAME));
+        TransactionWritingProcess writer = new TransactionWritingProcess(env.log);
+        var transaction = TransactionWritingProcess.transaction(7, 0);
+        append(env, 0, 10);
+        value(writer.write(0, transaction, 0));
+        append(env, 0, 20);
+
+        value(subscriptions.replay(TOPIC, NAME, new Replay.Selection(0, 200, ""), /* restarts= */ false));
+        env.passes(Duration.ofMinutes(1));
+
+        assertThat(env.calls).containsExactly(List.of("at 10"));
+        assertThat(status().isDone()).isFalse();
+        assertThat(status().partitions().getFirst().heldBack()).isEqualTo(2);
+
+        if (commits) {
+            writer.commit(0, transaction);
+        } else {
+            writer.abort(0, transaction);
+        }
+        env.deliver();
+
+        assertThat(env.received).map(ReplayTest::text).hasSize(commits ? 3 : 2).endsWith("at 20");
+        assertThat(status().isDone()).isTrue();
+    }
+
+    @Test
+    void openTransactionBehindTheRangeDoesNotDelayTheReplay() {
+        append(env, 0, 110);
+        subscribeAtTheEnd(env);
+        value(new TransactionWritingProcess(env.log).write(0, TransactionWritingProcess.transaction(7, 0), 0));
+
+        replay();
+        env.deliver();
+
+        assertThat(status().isDone()).isTrue();
+    }
+
+    @Test
+    void deadLetterOfAnEarlierReplayIsPendingUntilItIsRedriven() {
+        append(env, 0, 110, 120);
+        subscribeAtTheEnd(env);
+        env.failFor("at 110");
+        replay();
+        env.passes(Duration.ofMinutes(6));
+        env.answer(_ -> new Answer.Handled());
+        replay();
+        env.deliver();
+
+        assertThat(env.status().deadLetters().orElseThrow().pending()).isOne();
+
+        value(subscriptions.redrive(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.status().deadLetters().orElseThrow().pending()).isZero();
+    }
+
+    @Test
     void requestThatStopsAnywhereNeverLooksDoneAndIsCompletedByItsRepetition() {
         for (int call = 1; ; call++) {
             DeliveryEnvironment each = new DeliveryEnvironment(2);
@@ -192,7 +273,7 @@ final class ReplayTest {
             subscribeAtTheEnd(each);
             FaultInjector crash = new FaultInjector().stopAfter(call);
             try {
-                each.log.process(crash).subscriptions().replay(TOPIC, NAME, RANGE);
+                each.log.process(crash).subscriptions().replay(TOPIC, NAME, RANGE, /* restarts= */ false);
             } catch (StoreUnavailableException e) {
                 assertThat(crash.triggered()).isTrue();
             }
@@ -200,7 +281,7 @@ final class ReplayTest {
             if (!(each.process.subscriptions().describe(TOPIC, REPLAY)
                             instanceof ResultOrError.Success<SubscriptionStatus> found)
                     || !found.value().isDone()) {
-                value(each.process.subscriptions().replay(TOPIC, NAME, RANGE));
+                value(each.process.subscriptions().replay(TOPIC, NAME, RANGE, /* restarts= */ false));
                 each.deliver();
             }
 
@@ -297,8 +378,9 @@ final class ReplayTest {
         append(env, 1, 110);
         subscribeAtTheEnd(env);
         Replay.Selection ofAnn = new Replay.Selection(100, 200, "{\"key\":\"ann\"}");
-        ItemKey item =
-                value(subscriptions.replay(TOPIC, NAME, ofAnn)).subscription().key();
+        ItemKey item = value(subscriptions.replay(TOPIC, NAME, ofAnn, /* restarts= */ false))
+                .subscription()
+                .key();
         value(subscriptions.pause(TOPIC, NAME));
         env.passes(Duration.ofMinutes(62));
         assertThat(status().subscription().replay().orElseThrow().selection()).isEqualTo(ofAnn);
@@ -310,7 +392,7 @@ final class ReplayTest {
         assertThat(env.log.items().get(item).orElseThrow().toString())
                 .contains("not kept")
                 .doesNotContain("ann");
-        value(subscriptions.replay(TOPIC, NAME, ofAnn));
+        value(subscriptions.replay(TOPIC, NAME, ofAnn, /* restarts= */ false));
         env.passes(Duration.ofMinutes(59));
         assertThat(env.calls).hasSize(2);
         assertThat(status().subscription().replay().orElseThrow().selection()).isEqualTo(ofAnn);
@@ -361,7 +443,10 @@ final class ReplayTest {
                 Duration.ZERO);
         value(subscriptions.put(own, 100, /* startsPaused= */ false));
 
-        assertThat(subscriptions.replay(TOPIC, NAME, RANGE).toString()).contains("another subscription has it");
+        assertThat(subscriptions
+                        .replay(TOPIC, NAME, RANGE, /* restarts= */ false)
+                        .toString())
+                .contains("another subscription has it");
         value(subscriptions.pause(TOPIC, NAME));
         value(subscriptions.delete(TOPIC, NAME));
 
@@ -374,7 +459,7 @@ final class ReplayTest {
     }
 
     private SubscriptionStatus replay() {
-        return value(subscriptions.replay(TOPIC, NAME, RANGE));
+        return value(subscriptions.replay(TOPIC, NAME, RANGE, /* restarts= */ false));
     }
 
     private SubscriptionStatus status() {

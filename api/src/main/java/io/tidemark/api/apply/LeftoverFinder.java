@@ -80,7 +80,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
         return api.list(topic.path() + "/subscriptions").stream()
                 .filter(subscription -> !subscription.has("replay"))
                 .map(subscription -> subscription.path("subscription_name").asText())
-                .filter(name -> !name.equals("redrive") && !declared.contains(name))
+                .filter(name -> !declared.contains(name))
                 .map("subscription "::concat);
     }
 

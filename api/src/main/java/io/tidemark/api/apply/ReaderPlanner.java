@@ -136,8 +136,8 @@ record ReaderPlanner(
         List<Entry> queues = topic.queues();
         for (JsonNode other : api.list(topic.path() + "/subscriptions")) {
             String name = other.path("subscription_name").asText();
-            // Nobody can declare a redrive or a replay, and they end by themselves.
-            if (!name.equals("redrive") && !other.has("replay") && !declaresCalls(subscriptions, name)) {
+            // Nobody can declare a replay, and it ends by itself.
+            if (!other.has("replay") && !declaresCalls(subscriptions, name)) {
                 others.put("subscription " + name, other);
             }
         }

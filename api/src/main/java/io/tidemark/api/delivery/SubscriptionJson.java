@@ -72,13 +72,30 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                         .orElse(0L)));
     }
 
-    static Replay.Selection readReplay(String text) {
+    /** @param restarts whether it replaces a replay that has not ended */
+    record ReplayRequest(Replay.Selection selection, boolean restarts) {}
+
+    static ReplayRequest readReplay(String text) {
         JsonNode json = StrictJsonMapper.read(text);
         JsonFieldReader body = JsonFieldReader.of(
                 StrictJsonMapper.BODY,
                 json,
-                List.of("from", "to", "key", "where", "where_ignore_case", "filters", "decimal_mark", "parse"));
-        QueryParameters fields = QueryParameters.ofFields(body.texts("", "filters", "parse"));
+                List.of(
+                        "from",
+                        "to",
+                        "key",
+                        "where",
+                        "where_ignore_case",
+                        "filters",
+                        "decimal_mark",
+                        "parse",
+                        "search",
+                        "regex",
+                        "exclude",
+                        "ignore_case",
+                        "restart"));
+        boolean restarts = body.flag("restart").orElse(false);
+        QueryParameters fields = QueryParameters.ofFields(body.texts("", "filters", "parse", "exclude"));
         long fromMs = TimestampParser.required(fields, "from");
         long toMs = TimestampParser.optional(fields, "to").orElse(NO_END_MS);
         if (toMs <= fromMs) {
@@ -87,11 +104,12 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         if (text.length() > MAX_REPLAY_CHARS) {
             throw HttpErrorException.badRequest("The body has more than " + MAX_REPLAY_CHARS + " characters.");
         }
-        ObjectNode conditions = ((ObjectNode) json).remove(List.of("from", "to"));
+        ObjectNode conditions = ((ObjectNode) json).remove(List.of("from", "to", "restart"));
         if (fields.text("where").orElse("").contains("*")) {
             conditions.put(DeliveryFilters.WILDCARDS, true);
         }
-        return new Replay.Selection(fromMs, toMs, conditions.isEmpty() ? "" : pattern(body, conditions));
+        return new ReplayRequest(
+                new Replay.Selection(fromMs, toMs, conditions.isEmpty() ? "" : pattern(body, conditions)), restarts);
     }
 
     /** Reads {@link #START_PAUSED} of a body that is known to be valid. */
@@ -160,6 +178,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                         .put("mark", replay.mark())
                         .put("handled", total(status, Totals::handled))
                         .put("uncompared", total(status, Totals::uncompared))
+                        .put("held_back", sum(status, SubscriptionStatus.Progress::heldBack))
                         .put("from", replay.selection().fromMs())
                         .put(
                                 "to",
@@ -171,16 +190,34 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         if (status.state() == State.WAITING && !status.isDone()) {
             json.put("reason", reason(status));
         }
+        status.deadLetters().ifPresent(letters -> {
+            json.put("pending_dead_letters", letters.pending());
+            letters.redrive().ifPresent(redrive -> json.set("redrive", redrive(redrive)));
+        });
         ArrayNode partitions = json.putArray("partitions");
         status.partitions().forEach(progress -> put(partitions.addObject(), progress, status.isDone()));
         return json;
     }
 
+    private ObjectNode redrive(SubscriptionStatus redrive) {
+        String lastError = redrive.partitions().stream()
+                .findFirst()
+                .map(progress -> progress.cursor().attempts().lastError())
+                .orElse("");
+        long lag = sum(redrive, SubscriptionStatus.Progress::lag);
+        return StrictJsonMapper.object()
+                .put("state", lag == 0 ? DONE : redrive.state().name())
+                .put("lag", lag)
+                .put("failed_again", total(redrive, Totals::deadLetters))
+                .put("last_error", lag == 0 ? "" : shown(lastError));
+    }
+
     private static long total(SubscriptionStatus status, ToLongFunction<Totals> counter) {
-        return status.partitions().stream()
-                .map(each -> each.cursor().totals())
-                .mapToLong(counter)
-                .sum();
+        return sum(status, progress -> counter.applyAsLong(progress.cursor().totals()));
+    }
+
+    private static long sum(SubscriptionStatus status, ToLongFunction<SubscriptionStatus.Progress> counter) {
+        return status.partitions().stream().mapToLong(counter).sum();
     }
 
     private String reason(SubscriptionStatus status) {

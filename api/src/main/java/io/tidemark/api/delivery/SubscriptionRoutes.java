@@ -13,8 +13,6 @@ import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
-import io.tidemark.layout.SubscriptionCursor;
-import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -122,35 +120,32 @@ public record SubscriptionRoutes(
     }
 
     private ApiReply replay(ApiRequest request) {
-        Replay.Selection wanted = SubscriptionJson.readReplay(request.text());
-        request.describeChange(Change.of("from", Instant.ofEpochMilli(wanted.fromMs()))
-                .with("to", Instant.ofEpochMilli(wanted.toMs())));
-        SubscriptionStatus replay =
-                HttpErrorConverter.valueOf(subscriptions.replay(request.topic(), request.variable(NAME), wanted));
+        SubscriptionJson.ReplayRequest wanted = SubscriptionJson.readReplay(request.text());
+        Replay.Selection selection = wanted.selection();
+        request.describeChange(Change.of("from", Instant.ofEpochMilli(selection.fromMs()))
+                .with("to", Instant.ofEpochMilli(selection.toMs())));
+        SubscriptionStatus replay = HttpErrorConverter.valueOf(
+                subscriptions.replay(request.topic(), request.variable(NAME), selection, wanted.restarts()));
+        return ApiReply.json(200, json(request).subscription(replay)).withWarning(whyNothingStarts(replay));
+    }
+
+    private static Optional<String> whyNothingStarts(SubscriptionStatus replay) {
+        if (replay.subscription().paused()) {
+            return Optional.of("This replay already exists, and is paused. To continue it, resume the subscription "
+                    + replay.subscription().name() + ".");
+        }
         boolean isEmpty = replay.partitions().stream()
                 .allMatch(each -> each.cursor().until().equals(Optional.of(0L)));
-        return ApiReply.json(200, json(request).subscription(replay))
-                .withWarning(
-                        Optional.of("Nothing to send: the range has no record.").filter(any -> isEmpty));
+        return isEmpty ? Optional.of("Nothing to send: the range has no record.") : Optional.empty();
     }
 
     private ApiReply redrive(ApiRequest request) {
-        Optional<TopicName> letters =
-                HttpErrorConverter.valueOf(describe(request)).subscription().deadLetters();
-        long sentUpTo = letters.flatMap(this::redriveCursor)
-                .map(SubscriptionCursor::next)
-                .orElse(0L);
+        boolean hasNone = HttpErrorConverter.valueOf(describe(request))
+                .deadLetters()
+                .filter(letters -> letters.pending() == 0)
+                .isPresent();
         HttpErrorConverter.valueOf(subscriptions.redrive(request.topic(), request.variable(NAME)));
         return reply(200, request)
-                .withWarning(letters.flatMap(this::redriveCursor)
-                        .flatMap(SubscriptionCursor::until)
-                        .filter(end -> end <= sentUpTo)
-                        .map(end -> SubscriptionJson.NOTHING_TO_REDRIVE));
-    }
-
-    private Optional<SubscriptionCursor> redriveCursor(TopicName letters) {
-        return subscriptions.describe(letters, "redrive") instanceof ResultOrError.Success<SubscriptionStatus> found
-                ? found.value().partitions().stream().findFirst().map(SubscriptionStatus.Progress::cursor)
-                : Optional.empty();
+                .withWarning(hasNone ? Optional.of(SubscriptionJson.NOTHING_TO_REDRIVE) : Optional.empty());
     }
 }

@@ -74,7 +74,7 @@ public final class HttpErrorException extends RuntimeException {
 
     /** Returns the same error with an {@code error_name}. */
     public HttpErrorException named(ErrorName name) {
-        return badRequest(problem.message(), Map.of("error_name", name.name()));
+        return withFields(Map.of("error_name", name.name()));
     }
 
     public static HttpErrorException decimalMarkNeeded(String field, String value) {

@@ -163,7 +163,9 @@ public final class JsonFieldReader {
     }
 
     public HttpErrorException invalid(String name, String reason) {
-        return HttpErrorException.at(where, name + " " + reason + ".");
+        HttpErrorException error = HttpErrorException.at(where, name + " " + reason + ".");
+        // The name alone does not identify a field of a nested object.
+        return where.equals(StrictJsonMapper.BODY) ? error.withFields(Map.of("field", name, "reason", reason)) : error;
     }
 
     private static boolean outside(long value, long min, long max) {

@@ -226,6 +226,50 @@ abstract class SubscriptionRoutesTest {
     }
 
     @Test
+    void pausedReplayWarnsWhenItIsStartedAgainUnlessItIsRestarted() {
+        put("");
+        api.post(SUBSCRIPTION + ":replay", "{\"from\":0}");
+        api.post(SUBSCRIPTION + "-replay:pause", "");
+
+        JsonNode again = api.post(SUBSCRIPTION + ":replay", "{\"from\":0}").json();
+        JsonNode restarted = api.post(SUBSCRIPTION + ":replay", "{\"from\":0,\"restart\":true}")
+                .json();
+
+        assertThat(again.path("warning").asText()).contains("already exists, and is paused");
+        assertThat(restarted.path("state").asText()).isEqualTo("ACTIVE");
+        assertThat(restarted.has("warning")).isFalse();
+        assertThat(restarted.at("/replay/conditions").asText()).isEmpty();
+    }
+
+    @Test
+    void redriveIsAPartOfItsSubscriptionAndCannotBeDeleted() {
+        String letters = TOPICS + "/orders.billing.dead";
+        put("");
+        api.post(letters + "/records", "{}");
+        api.post(letters + "/records", "{}");
+
+        JsonNode owner = api.post(SUBSCRIPTION + ":redrive", "").json();
+        HttpAnswer deletion = api.send("DELETE", letters + "/subscriptions/redrive", Map.of(), "");
+
+        assertThat(owner.path("pending_dead_letters").asInt()).isEqualTo(2);
+        assertThat(owner.at("/redrive/lag").asInt()).isEqualTo(2);
+        assertThat(api.get(letters + "/subscriptions").json().path("data")).isEmpty();
+        assertThat(deletion.status()).isEqualTo(400);
+        assertThat(api.get(SUBSCRIPTION).json().path("redrive")).isEqualTo(owner.path("redrive"));
+    }
+
+    @Test
+    void subscriptionWhoseDeadLetterTopicWasDeletedHasNoPendingDeadLetters() {
+        put("");
+        api.post(TOPICS + "/orders.billing.dead/records", "{}");
+
+        api.send("DELETE", TOPICS + "/orders.billing.dead", Map.of(), "");
+
+        assertThat(api.get(SUBSCRIPTION).json().path("pending_dead_letters").asInt(-1))
+                .isZero();
+    }
+
+    @Test
     void replayOfAnEmptyRangeIsDoneAndWarns() {
         put("");
 
@@ -244,6 +288,8 @@ abstract class SubscriptionRoutesTest {
         {"from":5,"where":"Oslo"}          | is not a condition
         {"from":5,"where":""}              | is not a condition
         {"from":5,"filters":[{"city":[1]}]} | Filter 1 is wrong
+        {"from":5,"regex":"("}             | regex is wrong
+        {"from":5,"exclude":["a",""]}      | none may be empty
         {"from":5,"partition":0}           | partition
         """)
     void invalidReplayStoresNothing(String body, String reason) {

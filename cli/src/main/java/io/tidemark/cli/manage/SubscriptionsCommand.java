@@ -140,10 +140,33 @@ public final class SubscriptionsCommand implements Runnable {
     }
 
     private void noteWhyItWaits(JsonNode subscription) {
+        String names = subscription.path("topic_name").asText() + " "
+                + subscription.path("subscription_name").asText() + ": ";
         if (subscription.has("reason")) {
-            listing.note(subscription.path("topic_name").asText() + " "
-                    + subscription.path("subscription_name").asText() + ": "
-                    + subscription.path("reason").asText());
+            listing.note(names + subscription.path("reason").asText());
+        }
+        if (subscription.at("/redrive/state").asText().equals("WAITING")) {
+            listing.note(names + "Its redrive waits: "
+                    + subscription.at("/redrive/last_error").asText());
+        }
+    }
+
+    private void noteDeadLetters(JsonNode subscription) {
+        long pending = subscription.path("pending_dead_letters").asLong();
+        if (pending > 0) {
+            listing.note("Dead letters that are not redriven yet: " + pending);
+        }
+        long left = subscription.at("/redrive/lag").asLong();
+        if (left > 0) {
+            listing.note("Redrive: " + subscription.at("/redrive/state").asText() + ", " + left + " left");
+        }
+    }
+
+    private void noteHeldBack(JsonNode subscription) {
+        long offsets = subscription.at("/replay/held_back").asLong();
+        if (offsets > 0) {
+            listing.warn("The replay waits for an open transaction, and then also sends the records that it holds"
+                    + " back. Offsets that are held back: " + offsets + ".");
         }
     }
 
@@ -169,6 +192,8 @@ public final class SubscriptionsCommand implements Runnable {
                                 ? " to "
                                         + Instant.ofEpochMilli(replay.path("to").asLong())
                                 : "") + " " + replay.path("conditions").asText()));
+        noteHeldBack(subscription);
+        noteDeadLetters(subscription);
         noteWhyItWaits(subscription);
         if (listing.isTable()) {
             List<JsonNode> partitions = new ArrayList<>();
@@ -256,8 +281,8 @@ public final class SubscriptionsCommand implements Runnable {
             throws InterruptedException {
         Map<String, String> fields = selection.fields();
         ApiClient api = connection.connect();
-        long count = selection.count(api, name.topic, fields);
-        if (count == 0) {
+        ReplayOptions.Count count = selection.count(api, name.topic, fields);
+        if (count.records() == 0 && !count.isHeldBack()) {
             throw new CommandFailure("No record from " + fields.get("from") + " to " + fields.getOrDefault("to", "now")
                     + " is selected. Nothing was replayed.");
         }
@@ -266,9 +291,16 @@ public final class SubscriptionsCommand implements Runnable {
                 body.set(field, field.equals("filters") ? StrictJsonMapper.read(text) : body.textNode(text)));
         // A repetition could come after the end of the replay, and would then start a second one.
         JsonNode replay = api.json(ApiCall.json("POST", name.path() + ":replay", body));
-        listing.say("Replaying " + PartitionRange.count(count)
+        if (replay.path("state").asText().equals("PAUSED")) {
+            String names = name.topic + " " + replay.path("subscription_name").asText();
+            throw new CommandFailure("This replay already exists, and is paused. `tidemark subscriptions resume "
+                    + names + "` continues it. To restart it, first run `tidemark subscriptions delete " + names
+                    + "`.");
+        }
+        listing.say("Replaying " + PartitionRange.count(count.records())
                 + (replay.path("filters").isEmpty() ? "" : ", or those of them that pass the filters,")
                 + " as the subscription " + replay.path("subscription_name").asText() + ".");
+        noteHeldBack(replay);
         if (waits) {
             awaitEnd(api, name, replay);
         }

@@ -38,18 +38,26 @@ public final class ReplayOptions {
         return fields;
     }
 
+    /** @param isHeldBack whether an open transaction may hold back further records of the range */
+    public record Count(long records, boolean isHeldBack) {}
+
     /** Counts the selected records. Warns as a read does. */
-    public long count(ApiClient api, String topic, Map<String, String> fields) {
+    public Count count(ApiClient api, String topic, Map<String, String> fields) {
         Map<String, String> query = new HashMap<>(fields);
         query.put("buckets", "1");
         JsonNode histogram;
+        boolean isHeldBack = false;
         do {
             histogram = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/histogram", query));
             query.put("page_token", histogram.path("next_page_token").asText());
+            isHeldBack |= histogram
+                    .path("held_back")
+                    .valueStream()
+                    .anyMatch(held -> held.path("may_be_in_range").asBoolean());
         } while (histogram.has("next_page_token"));
         uncompared.add(histogram);
         uncompared.print();
-        return histogram.at("/data/0/at_most").asLong();
+        return new Count(histogram.at("/data/0/at_most").asLong(), isHeldBack);
     }
 
     /** Fails if {@link #count} has met a text that might match, but is in no format. */

@@ -285,6 +285,21 @@ final class DeliveryCommandsIT {
     }
 
     @Test
+    void pausedReplayThatIsStartedAgainFailsAndSaysHowToResumeIt() {
+        run("write halted tea");
+        run("subscriptions create halted s --tries 100" + option);
+        status = CompletableFuture.completedFuture(500);
+        String replay = "subscriptions replay halted s --from 2026-01-01";
+        run(replay);
+        run("subscriptions pause halted s-replay");
+
+        CommandResult again = result(replay);
+
+        assertThat(again.status()).isOne();
+        assertThat(again.err()).contains("already exists, and is paused", "subscriptions resume halted s-replay");
+    }
+
+    @Test
     void waitForAReplayFailsIfTheFiltersLeaveNoRecord() {
         run("write carts {\"type\":\"cart\"}");
         run("subscriptions create carts s --filters [{\"value\":{\"type\":[\"paid\"]}}]" + option);

@@ -84,9 +84,10 @@ final class RedriveCommandsIT {
         run("subscriptions create mails s --start earliest --tries 1" + option);
         await("read mails.s.dead", "tea");
         status.set(204);
+        assertThat(run("subscriptions describe mails s --format table")).contains("not redriven yet: 1");
 
         assertThat(run("subscriptions redrive mails s")).startsWith("Sending");
-        await("subscriptions describe mails.s.dead redrive", "\"next_offset\":1");
+        await("subscriptions describe mails s", "\"pending_dead_letters\":0");
         assertThat(run("subscriptions redrive mails s")).startsWith("Nothing to send");
     }
 

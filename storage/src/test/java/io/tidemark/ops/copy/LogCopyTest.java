@@ -762,7 +762,10 @@ final class LogCopyTest {
             TestEnvironment.value(
                     subscriptions.redrive(first.topic(), first.name().value()));
             TestEnvironment.value(subscriptions.replay(
-                    first.topic(), first.name().value(), new Subscription.Replay.Selection(0, Long.MAX_VALUE, "")));
+                    first.topic(),
+                    first.name().value(),
+                    new Subscription.Replay.Selection(0, Long.MAX_VALUE, ""),
+                    /* restarts= */ false));
             LogCopy.Stores from = new LogCopy.Stores(stored.objects(), stored.items(), "");
             copy(from, StoreInterceptor.NONE, 100);
             Map<ItemKey, Item> undisturbed = logOf(target);
