@@ -2,6 +2,7 @@
 
 import { parseAnswer } from './decoded.js';
 import { reportProblem } from './dialog.js';
+import { errorText } from './errors.js';
 
 const MAX_LOOKUPS = 1000;
 const OVER_QUOTA = 42901;
@@ -28,8 +29,9 @@ function takeToken(given) {
 
 export class ApiError extends Error {
   /** @param problem the API's JSON. It has no `error_code` if a gateway has sent the error, and not Tidemark. */
-  constructor(status, message, { error_code: code, error_name: errorName, needs, field, value } = {}) {
-    super(errorName === 'DECIMAL_MARK_NEEDED' ? `What ${JSON.stringify(value)} in ${field} means depends on the decimal mark. Choose one.` : message);
+  constructor(status, message, problem = {}) {
+    super(errorText(message, problem));
+    const { error_code: code, error_name: errorName, needs } = problem;
     this.status = status;
     this.code = code;
     this.errorName = errorName;

@@ -6,7 +6,7 @@ import { count, sum, words } from './format.js';
 import { backlog, groupResetButton } from './groups.js';
 import { Listing } from './listing.js';
 import { queueCells } from './queues.js';
-import { lagText, lastError, subscriptionButtons, subscriptionLink } from './subscriptions.js';
+import { lagText, lastError, replayButton, stateText, subscriptionButtons, subscriptionLink } from './subscriptions.js';
 
 /**
  * Returns the element of the panel, and the function that fills it.
@@ -17,8 +17,9 @@ import { lagText, lastError, subscriptionButtons, subscriptionLink } from './sub
 export function consumersPanel(topic, allowed, selectedTime) {
   const ofSubscription = (subscription) => ({
     name: subscription.subscription_name,
-    cells: () => [[subscriptionLink(subscription), lastError(subscription)], 'subscription', words(subscription.state), lagText(subscription),
-      subscriptionButtons(subscription, allowed, load, selectedTime)],
+    cells: () => [[subscriptionLink(subscription), lastError(subscription)], subscription.replay ? 'replay' : 'subscription',
+      stateText(subscription), lagText(subscription),
+      [subscriptionButtons(subscription, allowed, load, selectedTime), replayButton(subscription, allowed, load)]],
   });
   const ofGroup = (group) => ({
     name: group.consumer_group_id,
@@ -35,21 +36,26 @@ export function consumersPanel(topic, allowed, selectedTime) {
   const listing = new Listing({
     noun: 'consumer',
     parameter: false,
+    reload,
     columns: ['Name', 'Kind', 'State', numeric('Lag'), ACTIONS],
     text: (consumer) => consumer.name,
     cells: (consumer) => consumer.cells(),
     moreCells: (consumer) => consumer.moreCells?.(),
     empty: user ? 'This topic has no consumers that you may see.' : 'Nobody reads this topic with a stored position.',
   });
-  const hint = h('p', { class: 'caption', hidden: true }, 'A reset proposes the time and the partition that you have selected.');
+  const hint = h('p', { class: 'caption', hidden: true }, 'A reset proposes the time and the partition that you have selected. A replay proposes the time range and the search.');
 
-  async function load() {
+  async function reload() {
     const [subscriptions, groups, queues] = await Promise.all([
       allowed.includes('READ') ? list(`${topicPath(topic)}/subscriptions`) : [],
       getIfKnown(`${topicPath(topic)}/consumer-groups`),
       list('/queues')]);
-    await listing.show([...subscriptions.map(ofSubscription), ...(groups?.data ?? []).map(ofGroup),
-      ...queues.filter((queue) => queue.topic_name === topic).map(ofQueue)]);
+    return [...subscriptions.map(ofSubscription), ...(groups?.data ?? []).map(ofGroup),
+      ...queues.filter((queue) => queue.topic_name === topic).map(ofQueue)];
+  }
+
+  async function load() {
+    await listing.refresh();
     hint.hidden = !listing.table.querySelector('button');
   }
 

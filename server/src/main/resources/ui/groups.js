@@ -5,6 +5,7 @@ import { ask, requireSame } from './dialog.js';
 import { button, card, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
 import { count, number, sum, words } from './format.js';
 import { Listing } from './listing.js';
+import { showRefreshing } from './refresh.js';
 import { askForReset } from './reset.js';
 import { lacking, topicRights } from './rights.js';
 
@@ -22,12 +23,14 @@ export const hasGroups = () => getIfKnown(GROUPS).then(Boolean, () => true);
 
 /** Shows all consumer groups with their state and lag. */
 export async function showGroups(main, isCurrent) {
-  const { data: groups } = await get(GROUPS);
+  const reload = async () => (await get(GROUPS)).data;
+  const groups = await reload();
   if (!isCurrent()) {
     return;
   }
   const listing = new Listing({
     noun: 'group',
+    reload,
     columns: ['Group', 'State', numeric('Members'), numeric('Lag'), 'Largest lag'],
     text: (group) => group.consumer_group_id,
     cells: (group) => [
@@ -47,17 +50,15 @@ async function lagCells(id) {
 }
 
 /** Shows the members of a group, and its position in each partition. */
-export async function showGroup(main, isCurrent, id) {
+export const showGroup = (main, isCurrent, id) => showRefreshing(main, isCurrent, (refresh) => groupView(id, refresh));
+
+async function groupView(id, refresh) {
   const group = await get(groupPath(id));
   const [{ data: members }, lags] = await Promise.all([get(`${groupPath(id)}/consumers`), backlog(id)]);
-  const refresh = () => showGroup(main, isCurrent, id);
   const topics = await Promise.all([...new Set(lags.map((lag) => lag.topic_name))]
     .map((topic) => topicCard(group, topic, lags.filter((lag) => lag.topic_name === topic), refresh)));
-  if (!isCurrent()) {
-    return;
-  }
   const isBusy = group.consumer_count > 0;
-  redraw(main,
+  return [
     title(id, {
       up: ['groups', 'Consumer groups'],
       subtitle: [words(group.state), ` · ${count(members.length, 'member')}`, lags.length > 0 && ` · ${count(sum(lags, 'lag'), 'record')} behind`],
@@ -67,7 +68,7 @@ export async function showGroup(main, isCurrent, id) {
     isBusy && (may(group, 'READ') || may(group, 'DELETE')) && h('p', { class: 'caption' }, HAS_MEMBERS),
     topics.length ? topics : h('p', { class: 'card quiet' }, `The group has no offsets${user ? ' in topics that you may see' : ''}.`),
     members.length > 0 && card(h('h2', {}, 'Members'), table(['Client', 'Host', numeric('Partitions'), 'Member id'],
-      members.map((member) => [member.client_id, member.host.replace(/^\//, ''), number(member.assignments.length), member.consumer_id]))));
+      members.map((member) => [member.client_id, member.host.replace(/^\//, ''), number(member.assignments.length), member.consumer_id])))];
 }
 
 async function topicCard(group, topic, lags, refresh) {

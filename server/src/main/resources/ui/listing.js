@@ -1,5 +1,6 @@
 import { button, h, parameter, redraw, setParameter, table, tableRow } from './dom.js';
 import { count, number } from './format.js';
+import { AutoRefresh, pointerReleased } from './refresh.js';
 
 const PAGE = 100;
 
@@ -16,6 +17,9 @@ export class Listing {
   #waiting = [];
   #requested = new WeakSet();
   #workers = 0;
+  /** Counts the calls that replace the entries, so that a slow one does not undo a later one. */
+  #turn = 0;
+  #auto;
 
   /**
    * @param {object} options
@@ -25,6 +29,7 @@ export class Listing {
    * @param {(entry) => Array} options.cells the first cells of a row
    * @param {(entry) => Promise<Array>} [options.moreCells] the other cells, which need requests
    * @param {string} options.empty what to say if there are no entries
+   * @param {() => Promise<Array>} [options.reload] reads the entries again. With it, the listing keeps itself current.
    * @param {Array} [options.tools] controls beside the filter
    * @param {string | false} [options.parameter] the parameter of the address that has the filter
    */
@@ -44,15 +49,46 @@ export class Listing {
     this.table = table(columns, []);
     this.empty = h('p', { class: 'quiet', hidden: true }, empty);
     this.more = button('Show more', () => this.#showMore(), { hidden: true });
+    this.#auto = options.reload && new AutoRefresh(() => this.refresh());
     this.element = h('div', { class: 'listing' },
-      h('div', { class: 'toolbar' }, this.filter, this.status, tools), this.table, this.empty, this.more);
+      h('div', { class: 'toolbar' }, this.filter, this.status, tools, this.#auto?.element), this.table, this.empty, this.more);
   }
 
   /** Shows these entries, and keeps the filter. Further cells are requested only while the listing is on the page. */
   show(entries) {
+    return this.#replace(entries, new Map());
+  }
+
+  /** Reads the entries again. The old rows stay until the new ones are complete. */
+  async refresh() {
+    const turn = ++this.#turn;
+    const { reload, moreCells } = this.#options;
+    const entries = await reload();
+    const rows = new Map();
+    const waiting = moreCells && this.#entries.length ? this.#matching(entries).slice(0, this.#limit) : [];
+    await Promise.all(Array.from({ length: PARALLEL }, async () => {
+      while (waiting.length && turn === this.#turn && this.element.isConnected) {
+        const entry = waiting.shift();
+        await this.#complete(entry, this.#row(entry, rows));
+      }
+    }));
+    await pointerReleased();
+    if (turn === this.#turn) {
+      await this.#replace(entries, rows);
+    }
+  }
+
+  #replace(entries, rows) {
+    this.#turn += 1;
     this.#entries = entries;
-    this.#rows.clear();
+    this.#rows = rows;
+    this.#auto?.updated();
     return this.#draw(this.#limit);
+  }
+
+  #matching(entries) {
+    const words = this.filter.value.toLowerCase().split(/\s+/);
+    return entries.filter((entry) => words.every((word) => this.#options.text(entry).toLowerCase().includes(word)));
   }
 
   #showMore() {
@@ -63,9 +99,8 @@ export class Listing {
   }
 
   async #draw(limit) {
-    const { noun, text, moreCells } = this.#options;
-    const words = this.filter.value.toLowerCase().split(/\s+/);
-    const found = this.#entries.filter((entry) => words.every((word) => text(entry).toLowerCase().includes(word)));
+    const { noun, moreCells } = this.#options;
+    const found = this.#matching(this.#entries);
     const shown = found.slice(0, limit);
     this.#limit = limit;
     redraw(this.table.tBodies[0], shown.map((entry) => this.#row(entry)));
@@ -78,13 +113,13 @@ export class Listing {
     await Promise.all(Array.from({ length: PARALLEL - this.#workers }, () => this.#work()));
   }
 
-  #row(entry) {
-    if (!this.#rows.has(entry)) {
+  #row(entry, rows = this.#rows) {
+    if (!rows.has(entry)) {
       const { columns, cells } = this.#options;
       const known = cells(entry);
-      this.#rows.set(entry, tableRow(columns, columns.map((_, i) => (i < known.length ? known[i] : '…'))));
+      rows.set(entry, tableRow(columns, columns.map((_, i) => (i < known.length ? known[i] : '…'))));
     }
-    return this.#rows.get(entry);
+    return rows.get(entry);
   }
 
   async #work() {
@@ -95,9 +130,8 @@ export class Listing {
     this.#workers -= 1;
   }
 
-  async #complete(entry) {
+  async #complete(entry, row = this.#row(entry)) {
     const { cells, moreCells } = this.#options;
-    const row = this.#row(entry);
     const open = [...row.cells].slice(cells(entry).length);
     this.#requested.add(row);
     try {

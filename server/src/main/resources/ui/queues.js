@@ -6,6 +6,7 @@ import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redr
 import { AGE_NOTE, count, duration, number, roughDuration, sum } from './format.js';
 import { Listing } from './listing.js';
 import { functionCard, functionState } from './queuefunction.js';
+import { showRefreshing } from './refresh.js';
 import { askForReset, seekEach } from './reset.js';
 import { groupRights, lacking, mayCreateQueues, topicRights } from './rights.js';
 import { consumerFields } from './topics.js';
@@ -15,12 +16,14 @@ const age = ({ lag_seconds: seconds }) => (seconds ? roughDuration(seconds * 100
 
 /** Shows the queues of all topics. */
 export async function showQueues(main, isCurrent) {
-  const names = await list('/queues');
+  const reload = () => list('/queues');
+  const names = await reload();
   if (!isCurrent()) {
     return;
   }
   const listing = new Listing({
     noun: 'queue',
+    reload,
     columns: ['Queue', 'Topic', ...['Lag', 'Held', 'Dead letters', 'Waiting'].map(numeric), 'Function'],
     text: (each) => `${each.group_id} ${each.topic_name}`,
     cells: (each) => [link('queues', each.topic_name, each.group_id), link('topics', each.topic_name)],
@@ -35,17 +38,15 @@ export async function showQueues(main, isCurrent) {
 }
 
 /** Shows how far a queue has come in each partition. */
-export async function showQueue(main, isCurrent, topic, group) {
+export const showQueue = (main, isCurrent, topic, group) => showRefreshing(main, isCurrent, (refresh) => queueView(topic, group, refresh));
+
+async function queueView(topic, group, refresh) {
   const [queue, onTopic, onGroup, idOfTopic] = await Promise.all([
     get(pathOf({ topic_name: topic, group_id: group })), topicRights(topic), groupRights(group), topicId(topic)]);
-  if (!isCurrent()) {
-    return;
-  }
-  const refresh = () => showQueue(main, isCurrent, topic, group);
   const may = (operation) => onGroup.includes(operation) && onTopic.includes('READ');
   const skipped = sum(queue.partitions, 'skipped');
   const dead = sum(queue.partitions, 'dead');
-  redraw(main,
+  return [
     title(group, {
       up: ['queues', 'Queues'],
       subtitle: `${count(queue.lag, 'record')} behind${queue.lag_seconds ? `, the next batch ${age(queue)} old` : ''}`,
@@ -67,7 +68,7 @@ export async function showQueue(main, isCurrent, topic, group) {
     functionCard(queue, pathOf(queue), onTopic, refresh),
     card(table([PARTITION, ...['First unfinished', 'Lag', 'Held', 'Waiting', 'Age'].map(numeric)],
       queue.partitions.map((each) => [each.partition_id, ...[each.start_offset, each.lag, each.held, each.waiting].map(number), age(each)])),
-      queue.lag > 0 && h('p', { class: 'caption' }, AGE_NOTE)));
+      queue.lag > 0 && h('p', { class: 'caption' }, AGE_NOTE))];
 }
 
 /** Returns the state, the lag and the button of a queue, for the list of a topic's consumers. `selectedTime` is a function. */

@@ -1,25 +1,28 @@
 /** Views for subscriptions. */
 
-import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user, withQuery } from './api.js';
+import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user } from './api.js';
+import { askToRedrive, deadLetterFacts, deadLetterTopic, ownerOf } from './deadletters.js';
 import { ask, requireSame, reportDone } from './dialog.js';
-import { button, card, checkbox, facts, field, h, link, numeric, options, PARTITION, redraw, table, textInput, title } from './dom.js';
-import { AGE_NOTE, count, fromInput, moment, number, roughDuration, sum, TIME_EXAMPLES, toInput, words, ZONE } from './format.js';
+import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, textInput, title } from './dom.js';
+import { AGE_NOTE, count, moment, number, roughDuration, sum, words } from './format.js';
 import { Listing } from './listing.js';
+import { showRefreshing } from './refresh.js';
+import { askToReplay, rangeText, replayText } from './replay.js';
 import { askForReset, seekEach } from './reset.js';
 import { hasServer, lacking, mayOnCluster, topicRights } from './rights.js';
-import { MARKS, notCompared } from './search.js';
 import { consumerFields } from './topics.js';
 
 const MAX_REPLAYED_NAME = 57;
+const FUNCTION_HINT = 'its ARN; on a local server, a URL';
 const pathOf = (subscription) => `${topicPath(subscription.topic_name)}/subscriptions/${segment(subscription.subscription_name)}`;
 const mayControl = (allowedOnTopic) => allowedOnTopic.includes('ALTER') || mayOnCluster('ALTER');
 const errorText = (error) => (error ? h('span', { class: 'problem error' }, error) : undefined);
-
-/** A redrive is itself a subscription, on the topic of the dead letters. What fails again goes back into that topic. */
-const isRedrive = ({ topic_name: topic, subscription_name: name }) => name === 'redrive' && topic.endsWith('.dead');
+const mayHaveReplay = (subscription) => !subscription.replay && subscription.subscription_name.length <= MAX_REPLAYED_NAME;
 
 export const subscriptionLink = (subscription) => link('subscriptions', subscription.topic_name, subscription.subscription_name);
-export const lastError = ({ reason, partitions }) => errorText(reason ?? partitions.map((partition) => partition.last_error).find(Boolean));
+export const stateText = (subscription) => (subscription.replay ? replayText(subscription) : words(subscription.state));
+export const lastError = ({ reason, partitions, redrive }) =>
+  errorText(reason ?? partitions.map((partition) => partition.last_error).find(Boolean) ?? (redrive?.last_error && `Redrive: ${redrive.last_error}`));
 
 export function lagText({ partitions }) {
   const seconds = Math.max(0, ...partitions.map((partition) => partition.lag_seconds));
@@ -28,18 +31,22 @@ export function lagText({ partitions }) {
 
 /** Shows the subscriptions of all topics. */
 export async function showSubscriptions(main, isCurrent) {
-  const names = hasServer() ? (await get('/subscriptions')).data : await ofEachTopic();
+  const reload = async () => (hasServer() ? (await get('/subscriptions')).data : ofEachTopic());
+  const names = await reload();
   if (!isCurrent()) {
     return;
   }
   const listing = new Listing({
     noun: 'subscription',
+    reload,
     columns: ['Subscription', 'Topic', 'State', numeric('Lag'), numeric('Dead letters'), 'Last error'],
     text: (each) => `${each.subscription_name} ${each.topic_name}`,
     cells: (each) => [subscriptionLink(each), link('topics', each.topic_name)],
     moreCells: async (each) => {
-      const found = await get(pathOf(each));
-      return [words(found.state), lagText(found), number(sum(found.partitions, 'dead_letters')), lastError(found)];
+      // Without a server, the list has the progress too.
+      const found = each.partitions ? each : await get(pathOf(each));
+      const { pending_dead_letters: pending } = found;
+      return [stateText(found), lagText(found), pending === undefined ? undefined : number(pending), lastError(found)];
     },
     empty: `There are no subscriptions${user ? ' that you may see' : ''}. A subscription sends the records of a topic to your function; see "tidemark subscriptions --help".`,
   });
@@ -60,39 +67,43 @@ async function ofEachTopic() {
 
 /** Shows the settings of a subscription, and its progress and error in each partition. */
 export async function showSubscription(main, isCurrent, topic, name) {
-  const names = { topic_name: topic, subscription_name: name };
-  const subscription = await get(pathOf(names));
-  const letters = isRedrive(names) ? topic : `${topic}.${subscription.replay?.subscription_name ?? name}.dead`;
-  const mayHaveReplay = !isRedrive(names) && !subscription.replay && name.length <= MAX_REPLAYED_NAME;
-  const [allowed, allowedOnLetters, idOfTopic, replay] = await Promise.all([topicRights(topic), topicRights(letters), topicId(topic),
-    mayHaveReplay && getIfKnown(`${pathOf(names)}-replay`)]);
-  const redriveName = { topic_name: letters, subscription_name: 'redrive' };
-  const mayHaveRedrive = subscription.dead_letters && !isRedrive(names) && !subscription.replay;
-  const redrive = mayHaveRedrive && allowedOnLetters.includes('READ') && await getIfKnown(pathOf(redriveName));
-  if (!isCurrent()) {
+  // The API keeps a redrive as a subscription of the dead-letter topic, but its owner shows it.
+  if (name === 'redrive' && ownerOf(topic)) {
+    location.replace(subscriptionLink(ownerOf(topic)).hash);
     return;
   }
-  const redriveError = redrive && lastError(redrive);
-  const refresh = () => showSubscription(main, isCurrent, topic, name);
-  const { partitions, dead_letters: keepsLetters } = subscription;
+  await showRefreshing(main, isCurrent, (refresh) => subscriptionView({ topic_name: topic, subscription_name: name }, refresh));
+}
+
+async function subscriptionView(names, refresh) {
+  const { topic_name: topic, subscription_name: name } = names;
+  const subscription = await get(pathOf(names));
+  const owner = { ...names, subscription_name: subscription.replay?.subscription_name ?? name };
+  const letters = deadLetterTopic(owner);
+  const [allowed, allowedOnLetters, idOfTopic, replay] = await Promise.all([topicRights(topic), topicRights(letters), topicId(topic),
+    mayHaveReplay(subscription) && getIfKnown(`${pathOf(names)}-replay`)]);
+  const mayReadLetters = allowedOnLetters.includes('READ');
+  const { partitions } = subscription;
   const skipped = sum(partitions, 'skipped');
   const retries = partitions.filter((each) => each.retry_at).map((each) => Date.parse(each.retry_at));
-  redraw(main,
+  return [
     title(name, {
       up: ['subscriptions', 'Subscriptions'],
-      subtitle: `${words(subscription.state)}${subscription.is_calling ? ', but a call still runs' : ''} · ${lagText(subscription)} behind${redriveError ? ' · its redrive is stuck' : ''}`,
+      subtitle: [stateText(subscription), subscription.is_calling && ', but a call still runs',
+        !subscription.replay && ` · ${lagText(subscription)} behind`, Boolean(subscription.redrive?.last_error) && ' · its redrive is stuck'],
       tools: [
         button('Refresh', refresh),
-        subscriptionButtons({ ...subscription, reason: subscription.reason ?? redrive?.reason }, allowed, refresh),
-        mayControl(allowed) && mayHaveReplay && button('Replay…', () => askToReplay(subscription, refresh)),
-        mayControl(allowed) && mayHaveRedrive && button('Redrive…', () => askToRedrive(subscription, refresh)),
+        subscriptionButtons(subscription, allowed, refresh),
+        replayButton(subscription, allowed, refresh),
+        mayControl(allowed) && subscription.pending_dead_letters > 0 && button('Redrive…', () => askToRedrive(subscription, pathOf(names), refresh)),
+        mayOnCluster('ALTER') && !subscription.replay && button('Change function…', () => askForFunction(subscription, refresh)),
         mayOnCluster('ALTER') && button('Delete…', () => askToDelete(subscription, idOfTopic, refresh), { class: 'quiet-button problem' })],
     }),
     card(facts([
       subscription.reason && ['Why it waits', h('span', { class: 'problem' }, subscription.reason)],
       retries.length > 0 && ['Next try', `not before ${moment(Math.min(...retries))}`],
       ['Topic', link('topics', topic)],
-      subscription.replay && ['Replay of', [subscriptionLink({ ...names, ...subscription.replay }), `, ${rangeText(subscription.replay)}`]],
+      subscription.replay && ['Replay of', [subscriptionLink(owner), `, ${rangeText(subscription.replay)}`]],
       ['Function', subscription.function],
       ['Batch size', number(subscription.batch_size)],
       ['Batch window', subscription.batch_window_ms ? `${number(subscription.batch_window_ms)} ms` : 'none'],
@@ -100,36 +111,25 @@ export async function showSubscription(main, isCurrent, topic, name) {
         ? subscription.filters.map((pattern) => h('div', {}, h('code', {}, JSON.stringify(pattern))))
         : `none${subscription.replay ? '' : ', so the function gets every record'}`],
       ['Tries', number(subscription.tries)],
-      ['Dead letters', keepsLetters
-        ? [`${number(sum(partitions, 'dead_letters'))} so far, each with its error in `, allowedOnLetters.includes('READ') ? link('topics', letters) : letters]
-        : 'off, so a record that fails blocks its partition'],
-      replay?.replay && ['Replay', [h('a', { href: subscriptionLink(replay).hash }, replayText(replay)), `, ${rangeText(replay.replay)}`, replay.state !== 'DONE' && lastError(replay)]],
-      redrive && ['Redrive', [h('a', { href: subscriptionLink(redrive).hash }, redriveText(redrive)), redriveError]],
-      mayHaveRedrive && !allowedOnLetters.includes('READ') && ['Redrive', `Its progress and errors need the permission READ on ${letters}.`],
+      ...(subscription.replay && subscription.dead_letters
+        ? [['Dead letters', [`${number(sum(partitions, 'dead_letters'))} from this replay, in `, mayReadLetters ? link('topics', letters) : letters]]]
+        : deadLetterFacts(subscription, mayReadLetters)),
+      replay?.replay && ['Replay', [h('a', { href: subscriptionLink(replay).hash }, replayText(replay)), `; ${rangeText(replay.replay)}`, replay.state !== 'DONE' && lastError(replay)]],
       skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before their delivery`],
     ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset, replay or redrive')),
-    card(table([PARTITION, 'State', ...['Position', 'Lag', 'Failed tries', 'Dead letters'].map(numeric), 'Last error'],
-      partitions.map((each) => [each.partition_id, words(each.state),
-        ...[each.next_offset, each.lag, each.tries, each.dead_letters].map(number), errorText(each.last_error) ?? '–'])),
-      sum(partitions, 'lag') > 0 && h('p', { class: 'caption' }, AGE_NOTE)));
+    card(table([PARTITION, 'State', ...['Position', 'Lag', 'Failed tries'].map(numeric), 'Last error'],
+      partitions.map((each) => [each.partition_id, each.state === 'DONE' ? 'ended' : words(each.state),
+        ...[each.next_offset, each.lag, each.tries].map(number), errorText(each.last_error) ?? '–'])),
+      sum(partitions, 'lag') > 0 && h('p', { class: 'caption' }, AGE_NOTE))];
 }
 
-function redriveText({ state, partitions }) {
-  const left = sum(partitions, 'lag');
-  const failed = sum(partitions, 'dead_letters');
-  return `${left ? `${words(state)}, ${count(left, 'dead letter')} left` : 'finished'}${failed ? `. In all redrives, ${count(failed, 'letter')} failed again` : ''}`;
-}
-
-function replayText({ state, partitions }) {
-  const losses = [[sum(partitions, 'dead_letters'), 'dead letter'], [sum(partitions, 'skipped'), 'deleted offset']].filter(([many]) => many);
-  return [words(state), state !== 'DONE' && `${count(sum(partitions, 'lag'), 'offset')} left`, ...losses.map(([many, noun]) => count(many, noun))].filter(Boolean).join(', ');
-}
-
-const rangeText = ({ from, to, conditions }) => `from ${moment(from)}${to === null ? '' : ` to ${moment(to)}`}${conditions && ` with ${conditions}`}`;
+/** Returns false if the subscription cannot have a replay, or the user may not start one. */
+export const replayButton = (subscription, allowedOnTopic, after) => mayControl(allowedOnTopic) && mayHaveReplay(subscription)
+  && button('Replay…', () => askToReplay(subscription, pathOf(subscription), after), { 'aria-label': `Replay to ${subscription.subscription_name}` });
 
 /** Returns the buttons that pause, resume and reset a subscription; false if the user may not do that. */
 export function subscriptionButtons(subscription, allowedOnTopic, after, selectedTime) {
-  const { subscription_name: name, state } = subscription;
+  const { subscription_name: name, state, redrive } = subscription;
   const action = (label, route, report, key) => button(label, async () => {
     const answer = await post(`${pathOf(subscription)}:${route}`, {});
     reportDone(answer.is_calling ? `${name} starts no more calls, but one still runs.` : report);
@@ -138,6 +138,8 @@ export function subscriptionButtons(subscription, allowedOnTopic, after, selecte
   return mayControl(allowedOnTopic) && state !== 'DONE' && [
     state !== 'PAUSED' && lastError(subscription) && action('Retry', 'resume', `${name} tries again now.`),
     state === 'PAUSED' ? action('Resume', 'resume', `Resumed ${name}.`, name) : action('Pause', 'pause', `Paused ${name}.`, name),
+    // A redrive that is started during a pause runs anyway. Another pause stops it.
+    state === 'PAUSED' && ['ACTIVE', 'WAITING'].includes(redrive?.state) && action('Pause redrive', 'pause', `Paused the redrive of ${name}.`),
     !subscription.replay && button('Reset…', () => askForReset(asConsumer(subscription), after, selectedTime?.()), { 'aria-label': `Reset ${name}` }),
   ];
 }
@@ -161,7 +163,7 @@ async function askToCreate() {
   const names = () => ({ topic_name: topic.value, subscription_name: name.value.trim() });
   ask({
     title: 'New subscription',
-    content: [fields, field('Function', target, 'its ARN; on a local server, a URL'), field('Filters', filters, 'optional'), decode],
+    content: [fields, field('Function', target, FUNCTION_HINT), field('Filters', filters, 'optional'), decode],
     verb: 'Create',
     change: async () => {
       const settings = JSON.stringify({ function: target.value.trim(), start: start.value, decode: decode.control.checked });
@@ -188,57 +190,24 @@ function checkedList(text) {
   throw new Error('The filters must be a JSON list, such as [{"value":{"type":["paid"]}}].');
 }
 
-function askToReplay(subscription, after) {
-  const from = textInput({ required: true, value: toInput(Math.floor(Date.now() / 60_000 - 60) * 60_000) });
-  const to = textInput({});
-  const where = textInput({ placeholder: 'city=Oslo' });
-  const parse = textInput({ placeholder: '<_> took <ms> ms' });
-  const mark = h('select', {}, options(MARKS));
-  const timeOf = (input) => {
-    const time = fromInput(input.value);
-    if (!Number.isFinite(time)) {
-      throw new Error(TIME_EXAMPLES);
-    }
-    return new Date(time).toISOString();
-  };
+function askForFunction(subscription, after) {
+  const name = subscription.subscription_name;
+  const target = textInput({ required: true, value: subscription.function });
   ask({
-    title: `Replay records to ${subscription.subscription_name}?`,
-    content: [h('p', {}, 'The function gets the records of this range again, each with the header tidemark-replay. The subscription itself does not move.'),
-      h('div', { class: 'pair' }, field('From', from, ZONE), field('To', to, 'optional')), field('Where', where, 'optional'),
-      h('div', { class: 'pair' }, field('Format of lines', parse, 'optional'), field('Decimal mark', mark))],
-    verb: 'Replay',
+    title: `Change the function of ${name}`,
+    content: [h('p', {}, 'The subscription keeps its position and its other settings. Its replay and its redrive call the new function too.'),
+      field('Function', target, FUNCTION_HINT)],
+    verb: 'Save',
     change: async () => {
-      const body = {
-        from: timeOf(from), to: to.value.trim() ? timeOf(to) : undefined, where: where.value.trim() || undefined, parse: parse.value || undefined, decimal_mark: mark.value || undefined,
-      };
-      const { records, uncompared } = await countSelected(subscription.topic_name, body);
-      await post(`${pathOf(subscription)}:replay`, body);
-      return `Replaying ${count(records, 'record')}${notCompared(uncompared)}${subscription.filters.length ? ', or those of them that pass the filters' : ''}.`;
+      // A PUT resets each setting that it leaves out, and somebody may have changed one meanwhile.
+      const now = await get(pathOf(subscription));
+      const kept = ['batch_size', 'tries', 'dead_letters', 'decode', 'filters', 'batch_window_ms'].map((setting) => [setting, now[setting]]);
+      await put(pathOf(subscription), { ...Object.fromEntries(kept), function: target.value.trim() });
+      return `Changed the function of ${name}.${now.state === 'PAUSED' ? ' It stays paused.' : ''}`;
     },
     after,
   });
-}
-
-/** Fails where a replay would send nothing, or would need a decimal mark. */
-async function countSelected(topic, selection) {
-  let page;
-  do {
-    page = await get(withQuery(`${topicPath(topic)}/histogram`, { ...selection, buckets: 1, ...(page && { page_token: page.next_page_token }) }));
-  } while (page.next_page_token);
-  if (!page.data[0]?.at_most) {
-    throw new Error('This selects no record.');
-  }
-  return { records: page.data[0].at_most, uncompared: page.uncompared };
-}
-
-function askToRedrive(subscription, after) {
-  ask({
-    title: `Redrive the dead letters of ${subscription.subscription_name}?`,
-    content: h('p', {}, 'The function gets each dead letter that no earlier redrive has sent. A record that fails again becomes a new dead letter.'),
-    verb: 'Redrive',
-    change: () => post(`${pathOf(subscription)}:redrive`, {}).then(({ warning }) => warning ?? 'The redrive has started.'),
-    after,
-  });
+  target.select();
 }
 
 function askToDelete(subscription, idOfTopic, refresh) {
@@ -247,8 +216,9 @@ function askToDelete(subscription, idOfTopic, refresh) {
   ask({
     title: `Delete the subscription ${name}?`,
     content: h('p', {}, subscription.replay
-      ? 'The replay ends, and its subscription goes on.'
-      : 'Its function gets no more records, not even from a redrive or a replay, and its position is lost. Its dead letters stay.'),
+      ? 'The replay ends, and its subscription continues.'
+      : 'Its function gets no more records, not even from a redrive or a replay, and its position is lost. Its dead letters stay.',
+    subscription.redrive && ' A new subscription with this name would redrive all of them, including those that are handled.'),
     verb: 'Delete',
     isDangerous: true,
     change: async () => {

@@ -68,6 +68,7 @@ export class Count {
     this.unit = unit;
     this.query = query;
     this.steps = 0;
+    this.isHeldBack = false;
     this.runs = by ? [{ from: times[0], to: times.at(-1), by }] : equalRuns(times);
   }
 

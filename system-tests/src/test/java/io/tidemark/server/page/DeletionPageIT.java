@@ -48,7 +48,7 @@ class DeletionPageIT extends PageWithLogins {
 
         browser.run("goOn()");
 
-        assertThat(answer()).contains("is not the id of the topic");
+        assertThat(answer()).contains("created another one with its name");
         assertThat(admin.get(path).statusCode()).isEqualTo(200);
     }
 

@@ -109,7 +109,7 @@ class SubscriptionsPageIT extends PageWithLogins {
         awaitSum("dead_letters", 1);
         isRepaired.set(true);
         open(operator(), view);
-        user.sees("main", "Dead letters 1 so far");
+        user.sees("main", "Dead letters 1 to redrive");
 
         user.click("Redrive");
         user.confirm("Redrive");
@@ -131,10 +131,10 @@ class SubscriptionsPageIT extends PageWithLogins {
         open(operator(), view);
 
         user.click("Replay");
-        user.fill("Where", "city=Olso");
-        user.click("Replay");
+        user.fill("Search", "city=Olso");
         user.sees("dialog", "This selects no record.");
-        user.fill("Where", "city=Oslo");
+        user.fill("Search", "city=Oslo");
+        user.sees("dialog", "This selects 1 record.");
         user.looksAt("replay-form");
         user.confirm("Replay");
 
@@ -142,7 +142,7 @@ class SubscriptionsPageIT extends PageWithLogins {
                 () -> admin.json("GET", path + "-replay", "").path("state").asText(), "DONE"::equals);
         assertThat(handledCalls).hasValue(1);
         user.clickForNewView("Refresh");
-        user.sees("main", "Replay done, from");
+        user.sees("main", "Replay done, 1 record handled; from");
         user.looksAt("replay-owner");
         open(operator(), view + "-replay");
         assertThat(user.sees("main", "Replay of mailer")).contains("city=Oslo", topic + ".mailer.dead");

@@ -1,0 +1,70 @@
+// @ts-check
+
+/** The dead letters of a subscription: their topic, their count, and their redrive. */
+
+import { post } from "./api.js";
+import { ask } from "./dialog.js";
+import { h, link } from "./dom.js";
+import { count, number, words } from "./format.js";
+
+/**
+ * @typedef {{topic_name: string, subscription_name: string}} Names
+ * @typedef {{state: string, lag: number, failed_again: number, last_error: string}} Redrive
+ * @typedef {Names & {dead_letters: boolean, pending_dead_letters: number, redrive?: Redrive}} Owner
+ */
+
+/** @type {(subscription: Names) => string} */
+export const deadLetterTopic = ({ topic_name: topic, subscription_name: name }) => `${topic}.${name}.dead`;
+
+/**
+ * Reverses `deadLetterTopic`. A topic name can contain dots, but a subscription name cannot.
+ *
+ * @type {(topic: string) => Names | undefined}
+ */
+export function ownerOf(topic) {
+  const [, source, name] = /^(.+)\.([^.]+)\.dead$/.exec(topic) ?? [];
+  return source ? { topic_name: source, subscription_name: name } : undefined;
+}
+
+/**
+ * Returns the entries for the facts of a subscription.
+ *
+ * @param {Owner} subscription
+ * @param {boolean} mayRead whether the user may read the dead-letter topic
+ */
+export function deadLetterFacts(subscription, mayRead) {
+  const { dead_letters: keepsLetters, pending_dead_letters: pending, redrive } = subscription;
+  if (!keepsLetters) {
+    return [["Dead letters", "off, so a record that fails blocks its partition"]];
+  }
+  const topic = deadLetterTopic(subscription);
+  const place = mayRead ? link("topics", topic) : topic;
+  const error = redrive?.last_error ? h("span", { class: "problem error" }, redrive.last_error) : undefined;
+  return [
+    ["Dead letters", [`${number(pending)} to redrive. Each dead letter is kept with its error in `, place]],
+    redrive && ["Redrive", [redriveText(redrive), error]],
+  ];
+}
+
+/** @type {(redrive: Redrive) => string} */
+function redriveText({ state, lag, failed_again: failed }) {
+  const progress = lag ? `${words(state)}, ${count(lag, "dead letter")} left` : "finished";
+  return failed ? `${progress}. In all redrives, ${count(failed, "dead letter")} failed again` : progress;
+}
+
+/** @type {(subscription: Owner, path: string, after: () => unknown) => void} */
+export function askToRedrive(subscription, path, after) {
+  const pending = count(subscription.pending_dead_letters, "dead letter");
+  ask({
+    title: `Redrive the dead letters of ${subscription.subscription_name}?`,
+    content: h(
+      "p",
+      {},
+      `The function gets each dead letter that no earlier redrive has sent, now ${pending}. `,
+      "A record that fails again becomes a new dead letter.",
+    ),
+    verb: "Redrive",
+    change: async () => (await post(`${path}:redrive`, {}, undefined, undefined)).warning ?? "The redrive has started.",
+    after,
+  });
+}

@@ -1,0 +1,37 @@
+// @ts-check
+
+/** Words the errors of the API as the UI does. The API names its parameters, which the user has never seen. */
+
+/** @typedef {{error_name?: string, field?: string, reason?: string, value?: string}} Problem */
+
+/** The `reason` of an error follows these. */
+const SUBJECTS = new Map([
+  ["search", "The search text"],
+  ["where", "The condition"],
+  ["filters", "The list of filters"],
+  ["function", "The function"],
+  ["regex", "The regular expression"],
+  ["exclude", "The excluded text"],
+  ["parse", "The format of lines"],
+  ["stats", "The aggregation"],
+  ["partition", "The partition"],
+  ["offset", "The offset"],
+  ["from", "From"],
+  ["to", "To"],
+  ["key", "Key:"],
+  ["value", "Value:"],
+]);
+
+/** @type {(message: string, problem: Problem) => string} */
+export function errorText(message, { error_name: name, field = "", reason, value }) {
+  if (name === "DECIMAL_MARK_NEEDED") {
+    return `What ${JSON.stringify(value)} in ${field} means depends on the decimal mark. Choose one.`;
+  }
+  if (field === "topic_id" && reason) {
+    return "Somebody has deleted this topic, and created another one with its name.";
+  }
+  if (reason && SUBJECTS.has(field)) {
+    return `${SUBJECTS.get(field)} ${reason}${reason.endsWith(".") ? "" : "."}`;
+  }
+  return message;
+}
