@@ -146,7 +146,8 @@ final class ApplyEventTest {
         ApplyPlan plan = plan("'orders':{'configs':{'retention.ms':7}}", "", 0);
         http("PUT", "orders/configs/retention.ms", "{'value':'9'}");
 
-        assertThatThrownBy(() -> plan.run(line -> {})).hasMessageContaining("9 -> 7", "lower_retention");
+        assertThatThrownBy(() -> plan.run(line -> {}))
+                .hasMessageContaining("from 9 milliseconds to 7 milliseconds", "lower_retention");
     }
 
     @Test
