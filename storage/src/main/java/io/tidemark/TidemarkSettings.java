@@ -58,7 +58,7 @@ public record TidemarkSettings(
                 maxTransactionTimeout,
                 cacheBytes,
                 sealsInBackground,
-                TopicDefaults.KAFKA,
+                TopicDefaults.STANDARD,
                 Duration.ZERO,
                 USUAL_PROMPT_WINDOW,
                 OptionalInt.empty());

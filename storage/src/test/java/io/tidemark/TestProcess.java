@@ -50,6 +50,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.table.TableAdmin;
 import io.tidemark.table.TableRegistry;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -71,6 +72,7 @@ import java.util.function.UnaryOperator;
 /** The services of one process, with short forms of the calls that tests make most. */
 public final class TestProcess {
     private final TidemarkServices services;
+    private final LogStores stores;
     private final Log log;
     private volatile Function<TopicName, ValueCheck> valueChecks = RecordPlugins.NONE.valueChecks();
     private volatile Supplier<UnaryOperator<DeliveredRecord>> decoders = RecordPlugins.NONE.decoders();
@@ -100,6 +102,7 @@ public final class TestProcess {
         RecordPlugins current =
                 new RecordPlugins(topic -> valueChecks.apply(topic), () -> decoders.get(), currentFilters);
         this.services = new TidemarkServices(stores, settings, current);
+        this.stores = stores;
         this.log = services.log();
     }
 
@@ -128,6 +131,11 @@ public final class TestProcess {
 
     public TopicAdmin topics() {
         return services.log().topics();
+    }
+
+    /** Returns the topics as a process with other defaults would create them, such as one of an earlier release. */
+    public TopicAdmin topicsWith(TopicDefaults defaults) {
+        return new TestProcess(stores, TidemarkSettings.DEFAULT.withTopicDefaults(defaults)).topics();
     }
 
     public ConditionalProduceService conditionalWrites() {

@@ -23,7 +23,7 @@ final class TopicOptions {
             paramLabel = "TIME",
             converter = Retention.class,
             description =
-                    "how long a new topic keeps records, such as 12h, 30d or forever (default: forever, but 7d if a Kafka client creates it). Existing topics do not change")
+                    "how long a new topic keeps records, such as 12h, 30d or forever (default: forever). Existing topics do not change")
     Optional<Duration> retention = Optional.empty();
 
     @Option(

@@ -38,7 +38,7 @@ class LocalCommandTest {
                         OptionalInt.empty(),
                         LogLevel.WARN,
                         HttpAccessSettings.LOCAL,
-                        TopicDefaults.KAFKA,
+                        TopicDefaults.STANDARD,
                         true,
                         Optional.empty(),
                         false,

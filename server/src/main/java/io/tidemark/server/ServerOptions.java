@@ -70,7 +70,7 @@ public record ServerOptions(
             OptionalInt.empty(),
             LogLevel.WARN,
             HttpAccessSettings.LOCAL,
-            TopicDefaults.KAFKA,
+            TopicDefaults.STANDARD,
             true,
             Optional.empty(),
             false,

@@ -11,7 +11,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,21 +65,49 @@ final class TopicDefaultsIT {
     }
 
     @Test
-    void withoutAnOptionOnlyKafkasPortGivesSevenDays() throws Exception {
+    void withoutAnOptionEachWayOfCreationGivesUnlimitedRetention() throws Exception {
         try (LocalServer server = LocalServer.start(options());
                 Admin admin = admin(server)) {
-            new HttpApiClient(server.url()).post("/topics", "{\"topic_name\":\"http\"}");
-            admin.createTopics(List.of(new NewTopic("kafka", 1, (short) 1)))
-                    .all()
-                    .get();
-
-            assertThat(config(admin, ConfigResource.Type.TOPIC, "http", "retention.ms")
+            for (String topic : createInEachWay(server, admin)) {
+                assertThat(config(admin, ConfigResource.Type.TOPIC, topic, "retention.ms")
+                                .value())
+                        .as(topic)
+                        .isEqualTo("-1");
+            }
+            assertThat(config(admin, ConfigResource.Type.BROKER, "1", "log.retention.ms")
                             .value())
                     .isEqualTo("-1");
-            assertThat(config(admin, ConfigResource.Type.TOPIC, "kafka", "retention.ms")
-                            .value())
-                    .isEqualTo("604800000");
         }
+    }
+
+    @Test
+    void topicsWithTheDefaultOfABrokerKeepItAfterARestartWithoutTheOption() throws Exception {
+        List<String> topics;
+        try (LocalServer server = LocalServer.start(options().withTopicDefaults(TopicDefaults.KAFKA));
+                Admin admin = admin(server)) {
+            topics = createInEachWay(server, admin);
+        }
+        try (LocalServer server = LocalServer.start(options());
+                Admin admin = admin(server)) {
+            for (String topic : topics) {
+                assertThat(config(admin, ConfigResource.Type.TOPIC, topic, "retention.ms"))
+                        .as(topic)
+                        .returns("604800000", ConfigEntry::value)
+                        .returns(ConfigEntry.ConfigSource.DEFAULT_CONFIG, ConfigEntry::source);
+            }
+        }
+    }
+
+    private static List<String> createInEachWay(LocalServer server, Admin admin) throws Exception {
+        new HttpApiClient(server.url()).post("/topics", "{\"topic_name\":\"http\"}");
+        admin.createTopics(List.of(new NewTopic("kafka", 1, (short) 1))).all().get();
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", server.kafkaAddress()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.partitionsFor("automatic");
+        }
+        return List.of("http", "kafka", "automatic");
     }
 
     @Test

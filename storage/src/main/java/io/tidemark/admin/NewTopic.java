@@ -8,7 +8,6 @@ import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,15 +18,12 @@ import java.util.Optional;
  *     clients send -1 for this.
  * @param configs config values by name. Configs that are not in this map get their default values.
  * @param replicationFactor the value for {@link Topic#replicationFactor}. A number below 1 counts as none.
- * @param keepsRecordsByDefault whether the topic's default retention is "for ever" instead of Kafka's seven days. A
- *     retention in {@link TopicDefaults} wins.
  */
 public record NewTopic(
         String name,
         Optional<Integer> partitionCount,
         Map<String, String> configs,
-        Optional<Integer> replicationFactor,
-        boolean keepsRecordsByDefault) {
+        Optional<Integer> replicationFactor) {
     /** The default number of partitions, unless {@link TopicDefaults} has another one. */
     public static final int DEFAULT_PARTITIONS = 1;
 
@@ -38,15 +34,6 @@ public record NewTopic(
 
     public NewTopic {
         configs = Map.copyOf(configs);
-    }
-
-    /** Creates a request for a topic with the defaults of a broker. */
-    public NewTopic(
-            String name,
-            Optional<Integer> partitionCount,
-            Map<String, String> configs,
-            Optional<Integer> replicationFactor) {
-        this(name, partitionCount, configs, replicationFactor, /* keepsRecordsByDefault= */ false);
     }
 
     /** Creates a request without a replication factor. */
@@ -60,11 +47,7 @@ public record NewTopic(
      */
     ResultOrError<Topic> topic(TopicName checkedName, TopicId id, Instant createdAt, TopicDefaults defaults) {
         Optional<Integer> replicas = replicationFactor.filter(factor -> factor > 0);
-        Map<String, String> stored = new HashMap<>(defaults.configs());
-        if (keepsRecordsByDefault) {
-            stored.putIfAbsent("retention.ms", "-1");
-        }
-        return TopicConfig.of(configs, stored)
+        return TopicConfig.of(configs, defaults.differencesFromKafka())
                 .then(config -> partitions(defaults.partitionCount())
                         .map(count -> new Topic(checkedName, id, count, config, createdAt, false, replicas)));
     }

@@ -9,11 +9,18 @@ import java.util.Map;
  * defaults never delete the records of an existing topic.
  *
  * @param partitionCount the number of partitions, like Kafka's {@code num.partitions}
- * @param configs values that replace Kafka's defaults, by the name of the topic config
+ * @param configs values that replace Kafka's defaults, by the name of the topic config. Without a
+ *     {@code retention.ms} among them, retention is unlimited.
  */
 public record TopicDefaults(int partitionCount, Map<String, String> configs) {
-    /** The defaults of a Kafka broker. */
-    public static final TopicDefaults KAFKA = new TopicDefaults(1, Map.of());
+    private static final String RETENTION = TopicConfigKeys.RETENTION_MS.name();
+
+    /** The defaults of both APIs, unless a server's options say otherwise. */
+    public static final TopicDefaults STANDARD = new TopicDefaults(1, Map.of());
+
+    /** The defaults of a Kafka broker, which keeps records for seven days. */
+    public static final TopicDefaults KAFKA =
+            new TopicDefaults(1, Map.of(RETENTION, TopicConfigKeys.RETENTION_MS.defaultValue()));
 
     /** @throws IllegalArgumentException if a topic cannot have these values */
     public TopicDefaults {
@@ -31,5 +38,13 @@ public record TopicDefaults(int partitionCount, Map<String, String> configs) {
         Map<String, String> all = new HashMap<>(configs);
         all.putIfAbsent(TopicConfig.SEGMENT_COMPRESSION, SegmentCompression.ZSTD.configValue());
         return new TopicDefaults(partitionCount, all);
+    }
+
+    /** Returns the defaults that a new topic stores. A config that a topic does not store has Kafka's default. */
+    public Map<String, String> differencesFromKafka() {
+        Map<String, String> differences = new HashMap<>(configs);
+        differences.putIfAbsent(RETENTION, "-1");
+        differences.remove(RETENTION, TopicConfigKeys.RETENTION_MS.defaultValue());
+        return differences;
     }
 }

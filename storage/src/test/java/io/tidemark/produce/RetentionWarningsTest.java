@@ -36,7 +36,8 @@ class RetentionWarningsTest {
     @Test
     void topicThatGetsOldBatchesIsLoggedOnceInAnInterval() {
         List.of("a", "b", "recent")
-                .forEach(name -> tidemark.topics().create(new NewTopic(name, Optional.of(1), Map.of())));
+                .forEach(name -> tidemark.topics()
+                        .create(new NewTopic(name, Optional.of(1), Map.of("retention.ms", "604800000"))));
         try (CapturedLogMessages log = new CapturedLogMessages()) {
             append("a", 5);
             append("a", 5);

@@ -48,6 +48,7 @@ import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
@@ -209,8 +210,11 @@ public class TestEnvironment {
         return new TestProcess(objects(interceptor), items(interceptor), other);
     }
 
+    /** Creates a topic with a broker's retention of seven days, so that maintenance also has records to expire. */
     public final Topic create(String name, int partitions, Map<String, String> configs) {
-        return value(process().topics().createInternal(new NewTopic(name, Optional.of(partitions), configs)));
+        return value(process()
+                .topicsWith(TopicDefaults.KAFKA)
+                .createInternal(new NewTopic(name, Optional.of(partitions), configs)));
     }
 
     /**

@@ -59,10 +59,7 @@ public final class TopicRequestJson {
                 throw config.invalid("name", "is the same as in an earlier config");
             }
         }
-        NewTopic topic = withAssignments(
-                new NewTopic(
-                        name, partitionsCount(body), configs, replicationFactor, /* keepsRecordsByDefault= */ true),
-                body);
+        NewTopic topic = withAssignments(new NewTopic(name, partitionsCount(body), configs, replicationFactor), body);
         return new Creation(topic, body.flag("validate_only").orElse(false));
     }
 
@@ -97,8 +94,7 @@ public final class TopicRequestJson {
                 topic.name(),
                 Optional.of(partitions.size()),
                 topic.configs(),
-                replicas.stream().findFirst(),
-                topic.keepsRecordsByDefault());
+                replicas.stream().findFirst());
     }
 
     public static Growth readGrowth(String text) {

@@ -19,6 +19,7 @@ import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.metered.ListPrices;
+import io.tidemark.topic.TopicDefaults;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -122,7 +123,9 @@ final class Trial implements AutoCloseable {
 
     Result run() throws IOException, InterruptedException {
         TidemarkServices services = newProcess();
-        services.log().topics().create(new NewTopic(Clients.TOPIC, Optional.of(workload.partitions()), Map.of()));
+        // The bills assume a retention of seven days.
+        Map<String, String> configs = TopicDefaults.KAFKA.configs();
+        services.log().topics().create(new NewTopic(Clients.TOPIC, Optional.of(workload.partitions()), configs));
         Result result;
         try {
             while (servers.size() < setup.servers()) {

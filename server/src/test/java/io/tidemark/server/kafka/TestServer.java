@@ -20,6 +20,7 @@ import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.io.IOException;
@@ -66,6 +67,7 @@ public final class TestServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final BrokerSettings settings;
     private final Duration commitInterval;
+    private TopicDefaults topicDefaults = TopicDefaults.STANDARD;
     private KafkaServer server;
 
     TestServer() {
@@ -99,7 +101,7 @@ public final class TestServer implements AutoCloseable {
         });
         long maxTimeoutMs = Long.parseLong(configs.getOrDefault("transaction.max.timeout.ms", "900000"));
         boolean createsTopics = Boolean.parseBoolean(configs.getOrDefault("auto.create.topics.enable", "true"));
-        return new TestServer(new BrokerSettings(
+        return withBrokerDefaults(new BrokerSettings(
                 createsTopics,
                 Duration.ofMillis(maxTimeoutMs),
                 groups,
@@ -107,6 +109,22 @@ public final class TestServer implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));
+    }
+
+    /** Starts a server as {@code --default-retention 7d} does, for a comparison with a broker. */
+    static TestServer withBrokerDefaults() {
+        return withBrokerDefaults(SETTINGS);
+    }
+
+    private static TestServer withBrokerDefaults(BrokerSettings settings) {
+        return new TestServer(settings, TopicDefaults.KAFKA);
+    }
+
+    private TestServer(BrokerSettings settings, TopicDefaults topicDefaults) {
+        this.commitInterval = Duration.ZERO;
+        this.settings = settings;
+        this.topicDefaults = topicDefaults;
+        this.server = start(0, process(), settings, NetworkLimits.DEFAULT);
     }
 
     /** Starts a server that also lists itself under a bootstrap address. */
@@ -273,7 +291,8 @@ public final class TestServer implements AutoCloseable {
                                 settings.maxTransactionTimeout(),
                                 CACHE_BYTES,
                                 /* sealsInBackground= */ true)
-                        .withCommitInterval(commitInterval));
+                        .withCommitInterval(commitInterval)
+                        .withTopicDefaults(topicDefaults));
     }
 
     public String bootstrapServers() {

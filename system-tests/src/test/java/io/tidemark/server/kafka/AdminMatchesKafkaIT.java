@@ -135,7 +135,7 @@ final class AdminMatchesKafkaIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = new TestServer();
+        server = TestServer.withBrokerDefaults();
         kafka = Side.at(KafkaBroker.running().bootstrapServers());
         tidemark = Side.at(server.bootstrapServers());
     }

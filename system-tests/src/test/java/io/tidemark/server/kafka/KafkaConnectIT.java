@@ -53,6 +53,11 @@ final class KafkaConnectIT {
             stop(restarted);
 
             assertThat(lines).containsExactly("one", "two", "three", "four");
+            // Compaction limits these topics, so the default retention does not concern them.
+            assertThat(server.process().topics().all())
+                    .filteredOn(topic -> topic.name().value().startsWith("connect-"))
+                    .hasSize(3)
+                    .allMatch(topic -> topic.config().isCompacted());
         }
     }
 

@@ -75,7 +75,7 @@ public final class BrokerConfigs {
             }
         }
         // Tidemark's own topic configs have no broker config that sets their default.
-        topics.configs()
+        topics.differencesFromKafka()
                 .forEach((name, value) -> namesOf(name).stream().findFirst().ifPresent(first -> set(first, value)));
         groupSettings.forEach((name, value) -> {
             if (GROUP_SETTING.matcher(name).matches() && !definition(name).internalConfig) {
