@@ -70,7 +70,7 @@ export class Queue<V = unknown> {
     this.#worker?.stop();
   }
 
-  /** Returns the queue of this group on its dead-letter topic. That topic serves all queues of the group. */
+  /** Returns the queue of this group on the dead-letter topic of this queue. */
   async deadLetters(): Promise<Queue<V>> {
     const { http, group } = this.#address;
     const { dead_letter_topic: topic } = await http.json<{ dead_letter_topic: string | null }>(

@@ -64,7 +64,7 @@ class Queue:
         self._bell.ring()
 
     def dead_letters(self) -> Queue:
-        """Returns the queue of this group on its dead-letter topic. That topic serves all queues of the group."""
+        """Returns the queue of this group on the dead-letter topic of this queue."""
         topic = self._http.json("GET", self._path)["dead_letter_topic"]
         if topic is None:
             raise TidemarkError(f"The group {self._group} has no dead-letter topic.")

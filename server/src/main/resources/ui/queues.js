@@ -132,6 +132,7 @@ async function askToCreate() {
       waits.parentElement.hidden = found.wait !== undefined;
       const own = [found.letters !== undefined && lettersText(found.letters), found.wait !== undefined && waitText(Number(found.wait))].filter(Boolean);
       redraw(kept, own.length > 0 && `The group ${group} has these settings for all its queues, and keeps them: ${own.join(', and ')}.`,
+        found.letters && ' If it has a queue on another topic, this one gets its own dead-letter topic with that prefix.',
         found.isUnknown && 'You may not see the configs of this group. If it has these settings already, it keeps its own.');
     }
     return isNew;

@@ -7,6 +7,7 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.json.GroupConfigJson;
 import io.tidemark.api.json.TopicRequestJson;
+import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.topic.TopicConfigChange;
@@ -18,10 +19,12 @@ import org.apache.kafka.common.resource.ResourceType;
 /** HTTP operations that read and change the configs of a group. The group needs no members, offsets or queues. */
 final class GroupConfigRoutes {
     private final GroupStore groups;
+    private final QueueAdmin queues;
     private final GroupConfigJson resources;
 
     GroupConfigRoutes(HandlerDependencies service) {
         this.groups = service.consumers().groups();
+        this.queues = service.consumers().queues().admin();
         this.resources = new GroupConfigJson(service.clusterId());
     }
 
@@ -45,7 +48,7 @@ final class GroupConfigRoutes {
             HttpErrorConverter.valueOf(groups.fresh(group).config().altered(changes));
         } else {
             request.describeChange(TopicConfigRoutes.logged(changes));
-            HttpErrorConverter.valueOf(groups.alterConfigs(group, changes));
+            HttpErrorConverter.valueOf(queues.configureSeparate(group, changes));
         }
         return ApiReply.noContent();
     }

@@ -123,8 +123,11 @@ final class QueueRoutes {
         QueueJson.NewQueue wanted = QueueJson.readPut(request.text());
         List<TopicConfigChange> defaults = missingConfigs(name.group(), wanted, request.permissions());
         request.describeChange(TopicConfigRoutes.logged(defaults));
-        QueueAdmin.Created created =
-                HttpErrorConverter.valueOf(queues.create(name, wanted.start(), defaults, /* mayShareLetters= */ false));
+        QueueAdmin.Created created = HttpErrorConverter.valueOf(queues.createSeparate(
+                name,
+                wanted.start(),
+                defaults,
+                letters -> request.permissions().check(AclOperation.WRITE, ResourceType.TOPIC, letters.value())));
         if (!created.isNew()) {
             request.changesNothing();
         }

@@ -50,7 +50,10 @@ public final class GroupStore {
     private record Seen(GroupItem item, Instant at) {
         int heapBytes() {
             Group group = item.group();
-            return LruCache.SMALL_ENTRY_BYTES * (1 + group.config().overrides().size())
+            return LruCache.SMALL_ENTRY_BYTES
+                            * (1
+                                    + group.config().overrides().size()
+                                    + group.firstQueues().size())
                     + group.id().value().length()
                     + group.queues().values().stream()
                             .mapToInt(queue -> LruCache.SMALL_ENTRY_BYTES

@@ -17,14 +17,21 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Stores a {@link Group}. The item has the partition key {@code G}, and the group id as sort key.
  *
  * <p>The map {@code queues} has the topic ids as keys. A value is the queue id and the start, with 8 bytes each, a byte
  * that is 1 if the queue is ready, and the name of the topic.
+ *
+ * <p>{@link Group#firstQueues} is an entry of the map {@code configs}, with commas between the digests. Release 0.12.0
+ * keeps a config that it does not know when it rewrites the item, but would drop an unknown attribute.
  *
  * @param revision counts the writes of the item; 0 if it does not exist. The item is never deleted, so a revision does
  *     not come back, and a write that arrives late cannot undo a later one.
@@ -37,6 +44,7 @@ public record GroupItem(Group group, long revision) {
     private static final AttributePath REVISION = AttributePath.of("revision");
     private static final AttributePath CONFIGS = AttributePath.of("configs");
     private static final String QUEUES = "queues";
+    private static final String FIRST_QUEUES = "tidemark.internal.first.queues";
     private static final int BYTES_BEFORE_NAME = 2 * Long.BYTES + 1;
 
     public static GroupItem absent(GroupId id) {
@@ -72,9 +80,13 @@ public record GroupItem(Group group, long revision) {
     public Item encode() {
         Map<String, ItemValue> queues = group.queues().values().stream()
                 .collect(toMap(queue -> queue.topicId().toString(), GroupItem::pack));
+        Map<String, String> configs = new HashMap<>(group.config().overrides());
+        if (!group.firstQueues().isEmpty()) {
+            configs.put(FIRST_QUEUES, String.join(",", new TreeSet<>(group.firstQueues())));
+        }
         return new ItemBuilder()
                 .set(REVISION, ItemValue.of(revision))
-                .set(CONFIGS, TopicItem.texts(group.config().overrides()))
+                .set(CONFIGS, TopicItem.texts(configs))
                 .set(QUEUES, new ItemValue.Dictionary(queues))
                 .build();
     }
@@ -92,13 +104,17 @@ public record GroupItem(Group group, long revision) {
     /** @throws UnreadableItemException if the item is damaged, or newer than this release */
     public static GroupItem decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("group " + key.sortKey(), item);
-        GroupConfig config = GroupConfig.ofStored(TopicItem.decodeTexts(attributes, CONFIGS))
+        Map<String, String> configs = TopicItem.decodeTexts(attributes, CONFIGS);
+        String digests = configs.remove(FIRST_QUEUES);
+        Set<String> firstQueues = digests == null ? Set.of() : Set.copyOf(List.of(digests.split(",", -1)));
+        GroupConfig config = GroupConfig.ofStored(configs)
                 .orElseThrow(refusal -> attributes.damaged(CONFIGS.attribute(), "a map of valid configs"));
         try {
             Map<TopicId, QueueEntry> queues = attributes.map(QUEUES).entrySet().stream()
                     .map(entry -> unpack(attributes, TopicId.parse(entry.getKey()), entry.getValue()))
                     .collect(toMap(QueueEntry::topicId, queue -> queue));
-            return new GroupItem(new Group(new GroupId(key.sortKey()), config, queues), attributes.number(REVISION));
+            Group group = new Group(new GroupId(key.sortKey()), config, queues, firstQueues);
+            return new GroupItem(group, attributes.number(REVISION));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());
         }

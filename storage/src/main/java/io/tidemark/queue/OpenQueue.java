@@ -4,6 +4,7 @@ import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionOffsets;
+import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueEntry;
@@ -16,8 +17,25 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** A queue with its topic and its group's configs, as a request has found them. They may be 30 seconds old. */
-record OpenQueue(Topic topic, GroupId group, QueueEntry entry, GroupConfig config) {
+/**
+ * A queue with its topic and its group's configs, as a request has found them. They may be 30 seconds old.
+ *
+ * @param isOnDeadLetters whether the topic has dead letters of the same group. Such a queue has no dead-letter topic,
+ *     because it would get its own dead letters forever.
+ */
+record OpenQueue(
+        Topic topic,
+        GroupId group,
+        QueueEntry entry,
+        GroupConfig config,
+        Optional<TopicName> deadLetterTopic,
+        boolean isOnDeadLetters) {
+    static OpenQueue of(Topic topic, Group group, QueueEntry entry) {
+        GroupConfig config = group.config();
+        boolean isOnDeadLetters = config.deadLetterTopic().isPresent() && group.isDeadLetterTopic(topic.name());
+        return new OpenQueue(topic, group.id(), entry, config, group.deadLetterTopicOf(topic.name()), isOnDeadLetters);
+    }
+
     QueueName name() {
         return new QueueName(topic.name(), group);
     }
@@ -42,11 +60,6 @@ record OpenQueue(Topic topic, GroupId group, QueueEntry entry, GroupConfig confi
         return config.readsCommitted() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     }
 
-    /** A queue on the dead-letter topic itself has none. It would get its own letters for ever. */
-    Optional<TopicName> deadLetterTopic() {
-        return config.deadLetterTopic().filter(name -> !name.equals(topic.name()));
-    }
-
     SharePlan plan(ShareItem share, PartitionOffsets offsets, long nowMs, RandomGenerator random) {
         OffsetRange log = new OffsetRange(offsets.logStartOffset(), offsets.end(isolation()));
         return new SharePlan(share, log, offsets.dropped(), rules(), nowMs, random);
@@ -58,6 +71,6 @@ record OpenQueue(Topic topic, GroupId group, QueueEntry entry, GroupConfig confi
                 config.maxRecordLocks(),
                 deadLetterTopic().isPresent(),
                 config.retryBackoff().toMillis(),
-                config.deadLetterTopic().equals(Optional.of(topic.name())));
+                isOnDeadLetters);
     }
 }

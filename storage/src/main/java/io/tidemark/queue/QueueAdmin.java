@@ -36,6 +36,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -112,31 +114,53 @@ public final class QueueAdmin {
     }
 
     /**
-     * Creates a queue. If it exists, changes nothing. So each worker may call this when it starts.
+     * Creates a queue. If it exists, changes nothing. So each worker may call this when it starts. As in Kafka, its dead
+     * letters go to the topic of its group, unless {@link #createSeparate} has reserved that for other queues.
      *
      * @param start as in {@link QueueEntry#start}; empty for the group's {@code share.auto.offset.reset}
      * @param defaults configs that the group gets together with the queue, unless it has set them
      */
     public ResultOrError<Created> create(QueueName name, Optional<Long> start, List<TopicConfigChange> defaults) {
-        return create(name, start, defaults, /* mayShareLetters= */ true);
+        return create(name, start, defaults, (_, after) -> ResultOrError.of(after));
     }
 
-    /** @param mayShareLetters if false, refuses a queue whose dead letters would mix with those of another topic */
-    public ResultOrError<Created> create(
-            QueueName name, Optional<Long> start, List<TopicConfigChange> defaults, boolean mayShareLetters) {
+    /**
+     * Works like {@link #create}, but a queue that is not the first of its group gets a dead-letter topic of its own.
+     *
+     * @param checkWrite sees that topic before the queue is stored. If it fails, the creation fails.
+     */
+    public ResultOrError<Created> createSeparate(
+            QueueName name,
+            Optional<Long> start,
+            List<TopicConfigChange> defaults,
+            Function<TopicName, ResultOrError<?>> checkWrite) {
+        return create(name, start, defaults, (before, after) -> {
+            Group separate = separated(before, after);
+            Optional<TopicName> letters = separate.deadLetterTopicOf(name.topic());
+            if (letters.isEmpty() || letters.equals(separate.config().deadLetterTopic())) {
+                return ResultOrError.of(separate);
+            }
+            return checkWrite.apply(letters.get()).map(_ -> separate);
+        });
+    }
+
+    /** @param finish gets the group without and with a new queue, and returns the group to store */
+    private ResultOrError<Created> create(
+            QueueName name,
+            Optional<Long> start,
+            List<TopicConfigChange> defaults,
+            BiFunction<Group, Group, ResultOrError<Group>> finish) {
         long queueId = environment.random().nextLong();
         return PartitionErrorConverter.guard(
                         name.topic(),
                         () -> topics.topicNow(name.topic(), List.of())
-                                .then(topic -> groups.change(
-                                        name.group(),
-                                        group -> withQueue(group, topic, queueId, start, defaults)
-                                                .then(changed -> mayShareLetters
-                                                                || changed.equals(group)
-                                                                || !sharesLetters(changed, topic)
-                                                        ? ResultOrError.of(changed)
-                                                        : ResultOrError.failure(
-                                                                KafkaError.POLICY_VIOLATION, sharingRefusal(name))))))
+                                .then(topic -> groups.change(name.group(), group -> {
+                                    if (group.queue(topic.id()).isPresent()) {
+                                        return ResultOrError.of(group);
+                                    }
+                                    return withQueue(group, topic, queueId, start, defaults)
+                                            .then(changed -> finish.apply(group, changed));
+                                })))
                 .then(entered -> queues.withFresh(
                         name,
                         List.of(),
@@ -146,9 +170,6 @@ public final class QueueAdmin {
 
     private ResultOrError<Group> withQueue(
             Group group, Topic topic, long queueId, Optional<Long> start, List<TopicConfigChange> defaults) {
-        if (group.queue(topic.id()).isPresent()) {
-            return ResultOrError.of(group);
-        }
         GroupConfig config = group.config();
         long chosen =
                 start.orElseGet(() -> config.queueStart(environment.clock().instant()));
@@ -159,27 +180,53 @@ public final class QueueAdmin {
                         configured.withQueue(new QueueEntry(topic.id(), topic.name(), queueId, chosen, false)));
     }
 
-    private boolean sharesLetters(Group group, Topic topic) {
-        return group.config()
-                .deadLetterTopic()
-                .filter(letters -> !letters.equals(topic.name()))
-                .filter(letters -> group.queues().values().stream()
-                        .anyMatch(other -> !List.of(letters, topic.name()).contains(other.topic()) && hasTopic(other)))
-                .isPresent();
+    /** Changes the configs of a group. If that turns dead letters on, each queue gets a separate topic for them. */
+    public ResultOrError<Group> configureSeparate(GroupId id, List<TopicConfigChange> changes) {
+        return groups.change(
+                id,
+                before -> before.config().altered(changes).map(config -> {
+                    boolean turnsOn = before.config().deadLetterTopic().isEmpty()
+                            && config.deadLetterTopic().isPresent();
+                    Group after = before.withConfig(config);
+                    return turnsOn ? separated(before, after) : after;
+                }));
     }
 
-    /** Does not name the other topic, which the caller may not be allowed to see. */
-    public static String sharingRefusal(QueueName name) {
-        return "The group " + name.group()
-                + " has a queue on another topic, and the dead letters of both would mix in one"
-                + " topic. Give this queue another name, such as " + name.group() + "-" + name.topic() + ".";
+    /**
+     * If the changed group has queues on several topics, reserves its dead-letter topic for the queues that have used it
+     * so far. If it had none, one of the earlier queues gets it.
+     */
+    private Group separated(Group before, Group after) {
+        if (!after.firstQueues().isEmpty() || after.queues().size() < 2) {
+            return after;
+        }
+        List<QueueEntry> sources = after.queues().values().stream()
+                .filter(queue -> !after.isDeadLetterTopic(queue.topic()) && hasTopic(queue))
+                .toList();
+        if (sources.size() < 2) {
+            return after;
+        }
+        List<TopicName> earlier = sources.stream()
+                .filter(queue -> before.queue(queue.topicId()).isPresent())
+                .map(QueueEntry::topic)
+                .sorted()
+                .toList();
+        boolean hadDeadLetters = before.config().deadLetterTopic().isPresent();
+        return after.withFirstQueues(hadDeadLetters ? earlier : List.of(earlier.getFirst()));
+    }
+
+    private boolean sharesLetters(Group group, TopicName topic, TopicName letters) {
+        return group.queues().values().stream()
+                .filter(other -> !other.topic().equals(topic))
+                .anyMatch(other ->
+                        group.deadLetterTopicOf(other.topic()).equals(Optional.of(letters)) && hasTopic(other));
     }
 
     /** Returns how many letters the queue has in its dead-letter topic; empty if that is unknown. Throws if the store fails. */
     public Optional<Long> countLetters(QueueName name, TopicName letters) {
         if (topics.topicNow(letters, List.of()) instanceof ResultOrError.Success<Topic> found
                 && topics.topic(name.topic(), List.of()) instanceof ResultOrError.Success<Topic> source) {
-            boolean isShared = sharesLetters(groups.recent(name.group()), source.value());
+            boolean isShared = sharesLetters(groups.recent(name.group()), name.topic(), letters);
             LetterCounter counter = new LetterCounter(source.value(), name.group(), isShared);
             return heads.read(found.value().partition(0))
                     .flatMap(head -> counter.count(fetcher, found.value(), head.offsets()));

@@ -101,7 +101,7 @@ record QueueFinder(
     }
 
     private static Optional<OpenQueue> open(Topic topic, Group group) {
-        return group.queue(topic.id()).map(entry -> new OpenQueue(topic, group.id(), entry, group.config()));
+        return group.queue(topic.id()).map(entry -> OpenQueue.of(topic, group, entry));
     }
 
     /**
@@ -129,7 +129,7 @@ record QueueFinder(
                             group -> group.queue(ready.topicId()).equals(Optional.of(queue.entry()))
                                     ? group.withQueue(ready)
                                     : ResultOrError.of(group))
-                    .map(group -> new OpenQueue(queue.topic(), queue.group(), ready, group.config()));
+                    .map(group -> OpenQueue.of(queue.topic(), group, ready));
         });
     }
 

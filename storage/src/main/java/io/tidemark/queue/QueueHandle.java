@@ -134,6 +134,11 @@ public final class QueueHandle {
         return queue.deadLetterTopic();
     }
 
+    /** Returns whether the queue's topic has dead letters of the same group. */
+    public boolean isOnDeadLetters() {
+        return queue.isOnDeadLetters();
+    }
+
     /** Reads the heads and share items of these partitions. Throws if the store fails. */
     public List<Work> scan(List<Integer> partitions) {
         return shares.read(queue, partitions).stream().map(this::workIn).toList();

@@ -1,5 +1,8 @@
 package io.tidemark.topic;
 
+import io.tidemark.common.Bytes;
+import io.tidemark.common.Sha256;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +28,9 @@ public final class DeadLetterNames {
     /** The header that names the source topic of a subscription's dead letter. */
     public static final String SUBSCRIPTION_ORIGIN_HEADER = "tidemark-topic";
 
+    private static final int DIGEST_CHARS = 8;
+    private static final Pattern WITH_DIGEST = Pattern.compile(".*-[0-9a-f]{" + DIGEST_CHARS + "}");
+
     private static final String SUBSCRIPTION_SUFFIX = ".dead";
     /** A topic name can contain dots, but a subscription name cannot. */
     private static final Pattern OF_SUBSCRIPTION =
@@ -38,6 +44,31 @@ public final class DeadLetterNames {
     /** Returns the default dead-letter topic of a group's queue. */
     public static String forGroup(String group) {
         return QUEUE_PREFIX + group;
+    }
+
+    /**
+     * Returns the dead-letter topic of a queue that does not use its group's, such as
+     * {@code dlq.workers.refunds-1f0c9a3e}. Without the digest, the name could be the default of the group
+     * {@code workers.refunds}, or differ from another one only in '.' and '_', or in a part that is cut off.
+     */
+    public static String forFurtherQueue(String groupsTopic, String group, String topic) {
+        return withRoomForDigest(groupsTopic + "." + topic) + "-" + digest(group, topic);
+    }
+
+    /** Returns whether {@code name} has the form that {@link #forFurtherQueue} gives to the queues of a group. */
+    public static boolean isForFurtherQueue(String name, String groupsTopic) {
+        return name.startsWith(withRoomForDigest(groupsTopic + "."))
+                && WITH_DIGEST.matcher(name).matches();
+    }
+
+    /** Returns eight hexadecimal digits that identify a queue. They are stored, so they must never change. */
+    public static String digest(String group, String topic) {
+        Bytes hash = Sha256.of(Bytes.utf8(group + "/" + topic).asByteBuffer());
+        return HexFormat.of().formatHex(hash.toByteArray(), 0, DIGEST_CHARS / 2);
+    }
+
+    private static String withRoomForDigest(String name) {
+        return name.substring(0, Math.min(name.length(), TopicName.MAX_LENGTH - 1 - DIGEST_CHARS));
     }
 
     public static String forSubscription(String topic, String subscription) {

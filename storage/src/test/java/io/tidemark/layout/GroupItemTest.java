@@ -18,6 +18,7 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +40,30 @@ final class GroupItemTest {
                         FIRST,
                         new QueueEntry(FIRST, new TopicName("orders"), 0x0102030405060708L, QueueEntry.EARLIEST, true),
                         SECOND,
-                        new QueueEntry(SECOND, new TopicName("a.b"), -9, 1_700_000_000_789L, false)));
+                        new QueueEntry(SECOND, new TopicName("a.b"), -9, 1_700_000_000_789L, false)),
+                Set.of());
         GroupItem item = new GroupItem(group, 7);
 
         assertThat(new StoredItemExample(GroupItem.key(group.id()), item.encode()))
                 .isEqualTo(golden);
         assertThat(GroupItem.decode(golden.key(), golden.item())).isEqualTo(item);
+    }
+
+    @Test
+    void firstQueuesAreStoredAmongTheConfigsButAreNoConfig() {
+        Item item = golden.with(
+                "configs",
+                new ItemValue.Dictionary(Map.of(
+                        "errors.deadletterqueue.topic.name", ItemValue.of("dlq.billing"),
+                        "tidemark.internal.first.queues", ItemValue.of("b50de6c3"))));
+
+        GroupItem decoded = GroupItem.decode(golden.key(), item);
+
+        assertThat(decoded.encode()).isEqualTo(item);
+        assertThat(decoded.group().config().overrides()).containsOnlyKeys("errors.deadletterqueue.topic.name");
+        assertThat(decoded.group().deadLetterTopicOf(new TopicName("orders"))).contains(new TopicName("dlq.billing"));
+        assertThat(decoded.group().deadLetterTopicOf(new TopicName("a.b")))
+                .contains(new TopicName("dlq.billing.a.b-9523f56a"));
     }
 
     @Test

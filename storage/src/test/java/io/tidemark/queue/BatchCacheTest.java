@@ -179,7 +179,7 @@ final class BatchCacheTest {
         Topic topic = value(process.topics().describe(TopicEnvironment.TOPIC));
         PartitionHead empty = PartitionHead.empty(0);
         return new SharedPartition(
-                new OpenQueue(topic, QUEUE.group(), group.queue(topic.id()).orElseThrow(), group.config()),
+                OpenQueue.of(topic, group, group.queue(topic.id()).orElseThrow()),
                 0,
                 new PartitionHead(
                         new PartitionHead.Offsets(low, high, high, high, cleaned, 0, DroppedOffsets.NONE),

@@ -2,6 +2,9 @@ package io.tidemark.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +17,23 @@ final class DeadLetterNamesTest {
 
         assertThat(name).isEqualTo("orders.eu.billing.dead");
         assertThat(DeadLetterNames.ownerOf(name)).contains(new DeadLetterNames.Owner("orders.eu", "billing"));
+    }
+
+    @Test
+    void namesForFurtherQueuesAreValidAndDoNotCollide() {
+        String longName = "t".repeat(TopicName.MAX_LENGTH - 1);
+        Set<String> seen = new HashSet<>(Set.of("dlq_a_b", "dlq_a_b_c"));
+        for (String group : List.of("a", "a.b", "a_b")) {
+            for (String topic : List.of("b", "c", "b.c", "b_c", "b.dead", longName + "1", longName + "2")) {
+                String groupsTopic = DeadLetterNames.forGroup(group);
+                String name = new TopicName(DeadLetterNames.forFurtherQueue(groupsTopic, group, topic)).value();
+
+                assertThat(name).startsWith("dlq." + group + ".");
+                assertThat(seen.add(name.replace('.', '_'))).as(name).isTrue();
+                assertThat(DeadLetterNames.isForFurtherQueue(name, groupsTopic)).isTrue();
+                assertThat(DeadLetterNames.isForSubscription(name)).isFalse();
+            }
+        }
     }
 
     @ParameterizedTest

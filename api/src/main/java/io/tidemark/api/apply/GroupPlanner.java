@@ -5,13 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.apply.ApplyPlan.Phase;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.QueueJson;
-import io.tidemark.queue.QueueAdmin;
-import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.GroupConfigKey;
-import io.tidemark.queue.group.GroupId;
 import io.tidemark.topic.DeadLetterNames;
-import io.tidemark.topic.TopicName;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +27,6 @@ final class GroupPlanner {
     private final ClusterView api;
     private final ApplyPlan plan;
     private final Map<String, ObjectNode> declared;
-
-    /** The topics on which this plan gives each group a queue. */
-    private final Map<String, List<String>> newQueues = new HashMap<>();
 
     /** The configs that each group has set once the planned requests have run. */
     private final Map<String, Map<String, String>> planned = new HashMap<>();
@@ -104,24 +96,6 @@ final class GroupPlanner {
             alter(queue, changes);
         }
         return getsLetters;
-    }
-
-    /** Refuses a new queue as its PUT would, but before the first change. Also refuses new dead letters for several queues. */
-    void refuseSharedLetters(String topic, Entry queue, boolean getsLetters) {
-        List<String> planned = newQueues.computeIfAbsent(queue.name(), group -> new ArrayList<>());
-        planned.add(topic);
-        Stream<String> topics =
-                Stream.concat(planned.stream(), api.topicsWithQueueOf(queue.name()).orElse(List.of()).stream());
-        String byDefault =
-                settings(queue).path("dead_letters").asBoolean(true) ? DeadLetterNames.forGroup(queue.name()) : "";
-        // If the caller may not see the configs, the PUT decides.
-        String letters =
-                ClusterView.unlessDenied(() -> configsOf(queue).getOrDefault(LETTERS, byDefault), denial -> "");
-        long sources = topics.distinct().filter(name -> !name.equals(letters)).count();
-        if (!letters.isEmpty() && sources > 1 && (getsLetters || !letters.equals(topic))) {
-            throw queue.refused(
-                    QueueAdmin.sharingRefusal(new QueueName(new TopicName(topic), new GroupId(queue.name()))));
-        }
     }
 
     /** Returns the end of the line for a PUT that gives the group these configs, if it lacks them and has queues. */

@@ -39,12 +39,9 @@ record ReaderPlanner(
         for (Entry entry : queues) {
             entry.naming(() -> {
                 JsonNode current = partitions == 0 ? NONE : api.find(entry.path());
-                boolean getsLetters = addQueue(entry, current);
+                addQueue(entry, current);
                 addQueueFunction(entry, current.path(FUNCTION));
                 addCalls(entry, current.path(FUNCTION), newCallers);
-                if (current.isMissingNode() || getsLetters) {
-                    groups.refuseSharedLetters(topic.name(), entry, getsLetters);
-                }
             });
         }
         if (partitions > 0 && !newCallers.isEmpty()) {
@@ -66,8 +63,7 @@ record ReaderPlanner(
         }
     }
 
-    /** Returns whether its group gets dead letters by this plan. */
-    private boolean addQueue(Entry entry, JsonNode current) {
+    private void addQueue(Entry entry, JsonNode current) {
         ObjectNode body = groups.body(entry).put("start", entry.start(current.isMissingNode(), clock));
         boolean getsLetters = groups.add(entry);
         if (current.isMissingNode()) {
@@ -77,7 +73,6 @@ record ReaderPlanner(
             // The PUT changes nothing else of a queue that exists.
             plan.add(Phase.CREATE, entry, "create its dead-letter topic", "PUT", entry.path(), body);
         }
-        return getsLetters;
     }
 
     private boolean lacksLetterTopic(JsonNode queue) {

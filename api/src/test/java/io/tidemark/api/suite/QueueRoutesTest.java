@@ -9,9 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.queue.QueueAdmin;
+import io.tidemark.queue.QueueName;
+import io.tidemark.queue.group.GroupId;
+import io.tidemark.topic.TopicName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,19 +125,77 @@ abstract class QueueRoutesTest {
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true"})
-    void queueThatWouldShareItsLettersIsRefusedWithAnotherName(boolean firstHasLetters, boolean secondHasLetters) {
-        JsonNode first = ok(queue.send("PUT", "", "{'dead_letters':" + firstHasLetters + "}"));
+    void furtherQueueOfAGroupGetsItsOwnDeadLetterTopic(boolean firstHasLetters, boolean secondHasLetters) {
+        ok(queue.send("PUT", "", "{'dead_letters':" + firstHasLetters + "}"));
         QueueClient refunds = onNewTopic("refunds");
+        ok(refunds.send("PUT", "", "{'dead_letters':" + secondHasLetters + "}"));
 
-        assertRefused(
-                refunds.send("PUT", "", "{'dead_letters':" + secondHasLetters + "}"),
-                400,
-                "dead letters",
-                "billing-refunds");
+        reject(refunds, 2, 1);
 
-        assertThat(refunds.send("GET", "", "").status()).isEqualTo(404);
-        assertThat(queue.status().get("dead_letter_topic")).isEqualTo(first.get("dead_letter_topic"));
-        ok(new QueueClient(api, "refunds", "billing-refunds").send("PUT", "", "{}"));
+        assertThat(deadLetterTopic(queue)).isEqualTo("dlq.billing");
+        assertThat(deadLetterTopic(refunds)).matches("dlq\\.billing\\.refunds-[0-9a-f]{8}");
+        assertThat(refunds.status().path("dead_letters").asInt()).isEqualTo(2);
+        assertThat(queue.status().path("dead_letters").asInt(-1)).isZero();
+        QueueClient onLetters = new QueueClient(api, deadLetterTopic(refunds), "billing");
+        JsonNode worker = ok(onLetters.send("PUT", "", "{'start':'earliest'}"));
+        assertThat(worker.path("lag").asInt()).isEqualTo(2);
+        assertThat(worker.hasNonNull("dead_letter_topic")).isFalse();
+    }
+
+    @Test
+    void queuesThatAreCreatedAgainInAnotherOrderKeepTheirDeadLetterTopics() {
+        QueueClient refunds = onNewTopic("refunds");
+        ok(queue.send("PUT", "", "{}"));
+        String own = ok(refunds.send("PUT", "", "{}")).path("dead_letter_topic").asText();
+        queue.send("DELETE", "", "");
+        refunds.send("DELETE", "", "");
+
+        ok(refunds.send("PUT", "", "{}"));
+        ok(queue.send("PUT", "", "{}"));
+
+        assertThat(deadLetterTopic(refunds)).isEqualTo(own);
+        assertThat(deadLetterTopic(queue)).isEqualTo("dlq.billing");
+    }
+
+    @Test
+    void queuesThatShareTheGroupsTopicKeepItWhenAThirdIsCreated() {
+        QueueClient large = onNewTopic("large");
+        QueueClient small = onNewTopic("small");
+        createAsShareConsumer("large", "small");
+
+        ok(queue.send("PUT", "", "{}"));
+
+        assertThat(deadLetterTopic(large)).isEqualTo("dlq.billing");
+        assertThat(deadLetterTopic(small)).isEqualTo("dlq.billing");
+        assertThat(deadLetterTopic(queue)).startsWith("dlq.billing.orders-");
+    }
+
+    @Test
+    void deadLettersThatAreTurnedOnLaterAreSeparateToo() {
+        QueueClient refunds = onNewTopic("refunds");
+        for (String topic : List.of("refunds", "orders")) {
+            api.tidemark().queues().admin().create(billingOn(topic), Optional.empty(), List.of());
+        }
+
+        configure("errors.deadletterqueue.topic.name", "dlq.billing");
+
+        assertThat(deadLetterTopic(queue)).isEqualTo("dlq.billing");
+        assertThat(deadLetterTopic(refunds)).startsWith("dlq.billing.refunds-");
+    }
+
+    private void createAsShareConsumer(String... topics) {
+        for (String topic : topics) {
+            QueueName name = billingOn(topic);
+            api.tidemark().queues().admin().create(name, Optional.empty(), QueueAdmin.deadLetterDefaults(name.group()));
+        }
+    }
+
+    private static QueueName billingOn(String topic) {
+        return new QueueName(new TopicName(topic), new GroupId("billing"));
+    }
+
+    private static String deadLetterTopic(QueueClient queue) {
+        return queue.status().path("dead_letter_topic").asText();
     }
 
     @Test
@@ -141,7 +204,9 @@ abstract class QueueRoutesTest {
         ok(new QueueClient(api, "dlq.billing", "billing").send("PUT", "", "{}"));
         queue.sendTo("DELETE", TOPICS + "/orders", "");
 
-        ok(onNewTopic("refunds").send("PUT", "", "{}"));
+        QueueClient refunds = onNewTopic("refunds");
+        ok(refunds.send("PUT", "", "{}"));
+        assertThat(deadLetterTopic(refunds)).isEqualTo("dlq.billing");
     }
 
     @ParameterizedTest
@@ -149,10 +214,7 @@ abstract class QueueRoutesTest {
     void queuesThatShareATopicCountOnlyTheirOwnLetters(int valueBytes) {
         QueueClient large = onNewTopic("large");
         QueueClient small = onNewTopic("small");
-        ok(large.send("PUT", "", "{'dead_letters':false}"));
-        ok(small.send("PUT", "", "{'dead_letters':false}"));
-        configure("errors.deadletterqueue.topic.name", "dlq.billing");
-        configure("errors.deadletterqueue.copy.record.enable", "true");
+        createAsShareConsumer("large", "small");
 
         reject(large, 9, valueBytes);
         reject(small, 2, 1);

@@ -137,7 +137,7 @@ public final class QueuesCommand implements Runnable {
                             paramLabel = "true|false",
                             arity = "1",
                             description =
-                                    "keep the records that workers give up in the topic dlq.GROUP (default: true)")
+                                    "keep the records that workers give up in the topic dlq.GROUP, or for a group's further queues in a topic that begins with it (default: true)")
                     Optional<Boolean> deadLetters,
             @Option(
                             names = "--retry-backoff-ms",

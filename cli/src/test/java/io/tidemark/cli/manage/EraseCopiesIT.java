@@ -15,6 +15,7 @@ import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.table.TableRegistry;
 import io.tidemark.testing.TidemarkServer;
+import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TopicName;
 import java.net.URI;
@@ -70,6 +71,20 @@ final class EraseCopiesIT {
         SERVER.runMaintenance();
 
         assertThat(values("dlq.TOPIC-g")).containsExactly("stays");
+    }
+
+    @Test
+    @Exhaustive
+    void queuesWithOneNameOnTwoTopicsLoseOnlyTheDeadLettersOfTheErasedTopic() {
+        createWithLetters("TOPIC-first", "TOPIC-g");
+        createWithLetters("TOPIC", "TOPIC-g");
+
+        run("erase TOPIC -k KEY -y");
+        SERVER.runMaintenance();
+
+        assertThat(values(DeadLetterNames.forFurtherQueue("dlq." + topic + "-g", topic + "-g", topic)))
+                .containsExactly("stays");
+        assertThat(values("dlq.TOPIC-g")).containsExactly("secret", "stays");
     }
 
     @Test

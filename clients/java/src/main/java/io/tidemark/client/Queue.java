@@ -138,7 +138,7 @@ public final class Queue {
         worker.get().ifPresent(Worker::wakeUp);
     }
 
-    /** Returns the queue of this group on its dead-letter topic. That topic serves all queues of the group. */
+    /** Returns the queue of this group on the dead-letter topic of this queue. */
     public Queue deadLetters() {
         String letters = api.json("GET", path, null).path("dead_letter_topic").asText("");
         if (letters.isEmpty()) {

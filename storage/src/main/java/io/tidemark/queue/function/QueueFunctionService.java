@@ -250,7 +250,7 @@ public final class QueueFunctionService {
     }
 
     private ResultOrError<Topic> lettersOf(QueueHandle queue) {
-        if (queue.config().deadLetterTopic().equals(Optional.of(queue.name().topic()))) {
+        if (queue.isOnDeadLetters()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_REQUEST, "A queue on the dead-letter topic keeps no dead letters of its own.");
         }
