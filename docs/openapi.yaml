@@ -227,6 +227,9 @@ paths:
         The new partitions are empty. The partition for a key depends on the number of partitions, so a key's new
         records can go to a different partition than before. A subscription or a reader that lags behind can then
         receive a key's newer records before its older ones.
+
+        A compacted topic that has records is refused with COMPACTED_TOPIC_HAS_RECORDS, because a key would keep an
+        outdated value in its old partition.
       requestBody:
         required: true
         content:
@@ -1561,12 +1564,13 @@ paths:
       tags: [admin]
       summary: Create a queue
       description: |
-        Also creates the group's dead-letter topic if it does not exist. An existing queue is left unchanged, so every
+        Also creates the queue's dead-letter topic if it does not exist. An existing queue is left unchanged, so every
         worker can safely send this request at startup.
 
         Creating a group's first queue sets `share.isolation.level=read_committed` and `tidemark.retry.backoff.ms=10000`
-        on the group, unless those configs are already set. The request gets status 400 if the queue's dead letters
-        would be mixed with those of another topic.
+        on the group, unless those configs are already set. That queue uses the group's dead-letter topic. A queue on a
+        further topic gets its own, such as `dlq.workers.refunds-1f0c9a3e`. On a server, the caller then needs the WRITE
+        permission on that topic.
       requestBody:
         required: true
         content:
@@ -4233,13 +4237,14 @@ components:
         | INVALID_CONDITION | `where` cannot be read, or has two readings; the message says what to write |
         | DECIMAL_MARK_NEEDED | the string in `value`, of the record's field `field`, is another number with each decimal mark; send `decimal_mark` |
         | CONSENT_NEEDED | the change can delete data or move keys; `needs` says what the list `allow` lacks |
-        | COMPACTED_TOPIC_HAS_RECORDS | a request with `allow` cannot add partitions to this topic |
+        | COMPACTED_TOPIC_HAS_RECORDS | a compacted topic cannot get more partitions while it has records |
       type: string
     Allow:
       description: |
         What the caller agrees to. If a request has this list, even an empty one, a change that can delete data or move
         keys is refused with CONSENT_NEEDED unless the list names it. Without the list, the request is the caller's own
-        choice. See `docs/reference/configs.md#changes-that-require-confirmation`.
+        choice. A topic without records needs no confirmation, unless rows of its table would expire. See
+        `docs/reference/configs.md#changes-that-require-confirmation`.
       type: [array, "null"]
       maxItems: 3
       items: {$ref: "#/components/schemas/Consent"}

@@ -64,10 +64,10 @@ expect 0 'topics\[0\] must be replaced.*Apply complete' apply
 expect 0 '"partitions_count":6' get ''
 
 # Terraform must not forget a change that has failed.
-sed -i 's/= 6$/= 7/' main.tf
-expect 1 'topics.orders:.*more_partitions' apply
-expect 1 'topics.orders:.*more_partitions' apply
-sed -i 's/= 7$/&\nallow = ["more_partitions"]/; /retention.ms/d' main.tf
+sed -i 's/= 6$/= 5/' main.tf
+expect 1 'topics.orders:.*fewer' apply
+expect 1 'topics.orders:.*fewer' apply
+sed -i 's/= 5$/= 7\nallow = ["more_partitions"]/; /retention.ms/d' main.tf
 expect 0 'Apply complete.*topics_leftovers.*stays: config retention.ms=-1' apply
 expect 0 '"partitions_count":7' get ''
 

@@ -15,6 +15,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,28 +24,45 @@ import java.util.function.Predicate;
 
 /**
  * Refuses a change of a topic that can delete data or move keys, unless the request has agreed to it. The commands and
- * the page judge nothing themselves.
+ * the web UI judge nothing themselves.
+ *
+ * <p>An empty topic has nothing to lose, so it needs no confirmation. The judge runs with the change itself, so it sees
+ * every record that was acknowledged before the request arrived. A write that overlaps the request can go unseen. It
+ * then has the same fate as a write that comes just after the change.
  *
  * @param topic as the change has read it. If another request changes it first, the change is judged again.
  * @param allowed the request's list {@code allow}
  */
 record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, Set<Consent> allowed) {
     void checkConfigs(TopicConfig after) {
-        require(TopicConfigKeys.all().stream()
-                .flatMap(key -> need(key, after).stream())
-                .toList());
+        List<Need> open = new ArrayList<>();
+        boolean deletesRows = false;
+        for (TopicConfigKey key : TopicConfigKeys.all()) {
+            Optional<Need> need = need(key, after).filter(found -> !allowed.contains(found.consent()));
+            if (need.isPresent()) {
+                open.add(need.get());
+                deletesRows |= key.effect() == TopicConfigKey.Effect.EXPIRES_ROWS;
+            }
+        }
+        // A table keeps its rows when its topic has become empty.
+        if (!open.isEmpty() && (deletesRows || hasRecords())) {
+            throw Consent.refusal(open);
+        }
     }
 
     void checkPartitions(int count) {
-        if (topic.config().isCompacted()
-                && anyPartition(status -> !status.offsets().isEmpty())) {
+        boolean isCompacted = topic.config().isCompacted();
+        if ((!isCompacted && allowed.contains(Consent.MORE_PARTITIONS)) || !hasRecords()) {
+            return;
+        }
+        if (isCompacted) {
             throw refusal(
                     "The topic " + topic.name() + " is compacted and has records. With more partitions, a key would"
-                            + " keep an outdated value in its old partition for ever. Copy the records into a new"
+                            + " keep an outdated value in its old partition forever. Copy the records into a new"
                             + " topic with more partitions.",
                     Map.of("error_name", ErrorName.COMPACTED_TOPIC_HAS_RECORDS.name()));
         }
-        require(List.of(new Need(
+        throw Consent.refusal(List.of(new Need(
                 Consent.MORE_PARTITIONS,
                 "partitions " + topic.partitionCount() + " -> " + count + " cannot be undone, and moves the keys: a"
                         + " reader that is behind can get the newer records of a key before its older ones.")));
@@ -129,12 +147,8 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
                 .anyMatch(test);
     }
 
-    private void require(List<Need> needs) {
-        List<Need> open =
-                needs.stream().filter(need -> !allowed.contains(need.consent())).toList();
-        if (!open.isEmpty()) {
-            throw Consent.refusal(open);
-        }
+    private boolean hasRecords() {
+        return anyPartition(status -> !status.offsets().isEmpty());
     }
 
     private static HttpErrorException refusal(String message, Map<String, ?> fields) {

@@ -11,6 +11,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
+import io.tidemark.api.json.Consent;
 import io.tidemark.api.json.DeleteRecordsJson;
 import io.tidemark.api.json.ErasureJson;
 import io.tidemark.api.json.TopicReplyJson;
@@ -25,6 +26,7 @@ import io.tidemark.topic.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -135,10 +137,11 @@ final class TopicRoutes {
         } else {
             request.describeChange(Change.of("partitions", count));
         }
-        Consumer<Topic> judge = before -> growth.allowed()
-                .ifPresent(allowed -> new TopicChangeJudge(
-                                service.operations().tableAdmin(), service.log().partitions(), before, allowed)
-                        .checkPartitions(count));
+        // A request without the list needs no confirmation. The judge still refuses what no confirmation can allow.
+        Set<Consent> allowed = growth.allowed().orElse(Set.of(Consent.MORE_PARTITIONS));
+        Consumer<Topic> judge = before -> new TopicChangeJudge(
+                        service.operations().tableAdmin(), service.log().partitions(), before, allowed)
+                .checkPartitions(count);
         Topic topic = HttpErrorConverter.valueOf(
                 service.log().topics().grow(request.topic(), count, growth.validateOnly(), judge));
         return ApiReply.json(200, resources.topic(topic));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.TestProcess;
+import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.TestDependencies;
 import io.tidemark.api.apply.ApplyPlan;
@@ -23,6 +24,7 @@ import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.TopicDefaults;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -133,6 +135,7 @@ final class ApplyEventTest {
             """)
     void riskyChangeNeedsItsConsent(String fields, String consent) {
         apply("'orders':{'configs':{'tidemark.table.enable':true,'retention.bytes':9}}");
+        http("POST", "orders/records", "{'value':{'type':'STRING','data':'x'}}");
 
         assertThatThrownBy(() -> apply("'orders':{" + fields + "}")).hasMessageContaining(consent);
         assertThat(apply("'orders':{'allow':['" + consent + "']," + fields + "}"))
@@ -141,10 +144,20 @@ final class ApplyEventTest {
     }
 
     @Test
+    void emptyTopicIsCompactedAndGrownInOneApplyWithoutConfirmation() {
+        apply("'orders':{}");
+
+        apply("'orders':{'partitions':3,'configs':{'cleanup.policy':'compact'}}");
+
+        assertThat(get("orders").path("partitions_count").asInt()).isEqualTo(3);
+    }
+
+    @Test
     void consentIsJudgedAgainWithTheChange() {
         apply("'orders':{'configs':{'retention.ms':5}}");
         ApplyPlan plan = plan("'orders':{'configs':{'retention.ms':7}}", "", 0);
         http("PUT", "orders/configs/retention.ms", "{'value':'9'}");
+        http("POST", "orders/records", "{'value':{'type':'STRING','data':'x'}}");
 
         assertThatThrownBy(() -> plan.run(line -> {}))
                 .hasMessageContaining("from 9 milliseconds to 7 milliseconds", "lower_retention");
@@ -152,7 +165,7 @@ final class ApplyEventTest {
 
     @Test
     void newTopicKeepsItsRecordsAndAnExistingOneItsRetention() {
-        log.create("old", 1, Map.of());
+        log.process().topicsWith(TopicDefaults.KAFKA).create(new NewTopic("old", Optional.empty(), Map.of()));
 
         apply("'old':{'configs':{'segment.ms':5}},'new':{}");
 
@@ -261,28 +274,33 @@ final class ApplyEventTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"t", "dlq.q"})
-    void deadLettersForAGroupWithQueuesOnTwoTopicsAreRefused(String topic) {
+    void deadLettersForAGroupWithQueuesOnTwoTopicsAreSeparate(String topic) {
         String queue = "':{'queues':{'q':{'start':'latest','dead_letters':false}}}";
         apply("'dlq.q" + queue + ",'t" + queue + ",'u" + queue);
 
-        assertThatThrownBy(() -> apply("'" + topic + queue.replace("false", "true")))
-                .hasMessageContainingAll("topics." + topic + ".queues.q", "would mix");
+        apply("'" + topic + queue.replace("false", "true"));
 
-        assertThat(get("t/queues/q").hasNonNull("dead_letter_topic")).isFalse();
+        assertSeparateDeadLetters();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void queuesThatWouldShareTheirLettersAreRefusedBeforeAnyChange(boolean firstExists) {
+    void queuesWithOneNameOnTwoTopicsGetSeparateDeadLetterTopics(boolean firstExists) {
         String first = "'t':{'queues':{'q':{'start':'latest'}}}";
         if (firstExists) {
             apply(first);
         }
 
-        assertThatThrownBy(() -> apply(first + ",'u':{'queues':{'q':{'start':'latest'}}}"))
-                .hasMessageContainingAll("topics.u.queues.q", "dead letters", "q-u");
+        String both = first + ",'u':{'queues':{'q':{'start':'latest'}}}";
+        apply(both);
 
-        assertThat(send("GET", "/topics", "").findValuesAsText("topic_name")).doesNotContain("u");
+        assertSeparateDeadLetters();
+        assertThat(apply(both)).isEmpty();
+    }
+
+    private void assertSeparateDeadLetters() {
+        assertThat(get("t/queues/q").path("dead_letter_topic").asText()).isEqualTo("dlq.q");
+        assertThat(get("u/queues/q").path("dead_letter_topic").asText()).startsWith("dlq.q.u-");
     }
 
     /** Returns those of the two that the group q has set. */

@@ -73,7 +73,7 @@ final class PartitionCreator {
             TopicItem item = ((ResultOrError.Success<TopicItem>) found).value();
             guard.accept(item.topic());
             Topic grown = item.topic().withPartitions(partitionCount);
-            if (validateOnly || grow(item, grown)) {
+            if (validateOnly || grow(item, grown, guard)) {
                 return ResultOrError.of(grown);
             }
         }
@@ -131,7 +131,7 @@ final class PartitionCreator {
      * Makes one attempt to add the partitions. Returns false if the caller must try again: another request has changed
      * the topic, or the attempt took longer than {@link TopicCreator#MAX_TIME}.
      */
-    private boolean grow(TopicItem current, Topic grown) {
+    private boolean grow(TopicItem current, Topic grown, Consumer<Topic> guard) {
         Instant begin = items.now(environment.clock());
         long objectCutoffMs = begin.minus(TopicCreator.OBJECT_CUTOFF_MARGIN).toEpochMilli();
         // The log from before a jump may have had these partitions too, and have used their offsets.
@@ -143,6 +143,8 @@ final class PartitionCreator {
             putHead(grown.partition(i), objectCutoffMs, start);
         }
         subscribe(current.topic(), grown);
+        // The writes above can take seconds, and the topic may have got its first record meanwhile.
+        guard.accept(current.topic());
         boolean inTime = !items.now(environment.clock()).isAfter(begin.plus(TopicCreator.MAX_TIME));
         if (inTime && commit(current, grown.partitionCount())) {
             return true;

@@ -117,7 +117,7 @@ public final class TopicAdmin {
         return grow(name, partitionCount, validateOnly, before -> {});
     }
 
-    /** @param guard sees the topic before it grows, and can throw. It is called again if the topic changes first. */
+    /** @param guard sees the topic before it grows, and can throw. Its last call is just before the commit. */
     public ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly, Consumer<Topic> guard) {
         ResultOrError<Topic> answer =
                 changeable(name).then(valid -> growth.grow(valid, partitionCount, validateOnly, guard));

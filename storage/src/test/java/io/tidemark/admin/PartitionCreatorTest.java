@@ -4,6 +4,7 @@ import static io.tidemark.admin.TopicAdminEnvironment.error;
 import static io.tidemark.admin.TopicAdminEnvironment.given;
 import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
@@ -14,6 +15,7 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,6 +52,21 @@ final class PartitionCreatorTest {
         assertThat(error(topics.grow(ORDERS, count, false))).isEqualTo(KafkaError.INVALID_PARTITIONS);
         assertThat(error(topics.grow(new TopicName("other"), 5, false)))
                 .isEqualTo(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
+    void guardCanStillRefuseAfterTheNewPartitionsAreWritten() {
+        Topic topic = given(topics.create(request("orders", 2)));
+        Consumer<Topic> guard = before -> {
+            if (env.heads(topic.withPartitions(5)) == 5) {
+                throw new IllegalStateException("a record has arrived");
+            }
+        };
+
+        assertThatThrownBy(() -> topics.grow(ORDERS, 5, false, guard)).hasMessage("a record has arrived");
+
+        assertThat(env.stored("orders")).contains(topic);
+        assertThat(given(topics.grow(ORDERS, 4, false)).partitionCount()).isEqualTo(4);
     }
 
     @Test

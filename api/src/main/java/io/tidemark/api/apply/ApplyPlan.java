@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * requests that are left. Methods throw an {@link HttpErrorException} that names the entry.
  */
 public final class ApplyPlan {
-    /** The API can judge more partitions only from the configs that a topic has already. */
+    /**
+     * The API judges more partitions by the configs that a topic has already. So a caller that also turns compaction on
+     * must refuse that itself, if the API asks for a confirmation, which means that the topic has records.
+     */
     public static final String COMPACTION_WITH_GROWTH =
             "A compacted topic cannot get more partitions if it has records. Change cleanup.policy in a step of its own.";
 

@@ -6,8 +6,10 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.api.apply.ApplyPlan.Phase;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.Consent;
+import io.tidemark.common.ErrorName;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicConfig;
@@ -51,7 +53,7 @@ final class TopicPlanner {
         }
         Optional<Long> growth = wanted.filter(count -> count != partitions);
         if (!configs.isEmpty()) {
-            configure(topic, configs, growth.isPresent());
+            configure(topic, configs, growth.filter(count -> count > partitions));
         }
         growth.ifPresent(count -> grow(topic, partitions, count));
     }
@@ -72,7 +74,7 @@ final class TopicPlanner {
         plan.add(Phase.TOPIC, topic, change, "POST", "/topics", body);
     }
 
-    private void configure(Entry topic, Map<String, String> configs, boolean grows) {
+    private void configure(Entry topic, Map<String, String> configs, Optional<Long> growth) {
         Map<String, String> listed = new HashMap<>();
         for (JsonNode config : api.list(topic.path() + "/configs")) {
             listed.put(config.path("name").asText(), config.path("value").asText());
@@ -82,14 +84,27 @@ final class TopicPlanner {
                 .map(config -> TopicConfigChange.set(config.getKey(), config.getValue()))
                 .toList()));
         configs.keySet().removeIf(name -> value(before, name).equals(value(after, name)));
-        if (grows && after.isCompacted() && !before.isCompacted()) {
-            throw topic.refused(ApplyPlan.COMPACTION_WITH_GROWTH);
+        if (growth.isPresent() && after.isCompacted() && !before.isCompacted()) {
+            requireNoRecords(topic, growth.get());
         }
         if (!configs.isEmpty()) {
             String change = configs.keySet().stream()
                     .map(name -> name + " " + value(before, name) + " -> " + value(after, name))
                     .collect(Collectors.joining(", "));
             addJudged(topic, change, "POST", topic.path() + "/configs:alter", ApplyPlan.withConfigs("data", configs));
+        }
+    }
+
+    private void requireNoRecords(Entry topic, long partitions) {
+        ObjectNode body = StrictJsonMapper.object().put("partitions_count", partitions);
+        body.put("validate_only", true).putArray("allow");
+        try {
+            api.send("PATCH", topic.path(), body);
+        } catch (HttpErrorException e) {
+            if (ErrorName.CONSENT_NEEDED.name().equals(e.problem().fields().get("error_name"))) {
+                throw topic.refused(ApplyPlan.COMPACTION_WITH_GROWTH);
+            }
+            throw e;
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.topic.TopicDefaults;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ abstract class ConsentTest {
 
     @Test
     void newTopicKeepsItsRecordsAlsoAfterAReset() {
+        write();
         alter("retention.ms=9", "");
 
         assertThat(alter("retention.ms", ",'allow':[]").status()).isEqualTo(204);
@@ -44,7 +46,10 @@ abstract class ConsentTest {
     @Test
     void resetToTheDefaultOfABrokerNeedsConsent() {
         api.send("DELETE", TOPIC, Map.of(), "");
-        api.tidemark().topics().create(new NewTopic("orders", Optional.empty(), Map.of("retention.ms", "-1")));
+        api.tidemark()
+                .topicsWith(TopicDefaults.KAFKA)
+                .create(new NewTopic("orders", Optional.empty(), Map.of("retention.ms", "-1")));
+        write();
 
         assertThat(alter("retention.ms", ",'allow':[]").text()).contains("CONSENT_NEEDED", "from unlimited to 7 days");
     }
@@ -87,6 +92,7 @@ abstract class ConsentTest {
                 "cleanup.policy= retention.bytes=9 | cleanup.policy=delete | other_cleanup_policy",
             })
     void changeThatCanDeleteNeedsItsConsent(String before, String change, String consent) {
+        write();
         assertThat(alter(before, "").status()).isEqualTo(204);
         JsonNode configs = api.get(TOPIC + "/configs").json();
 
@@ -120,6 +126,7 @@ abstract class ConsentTest {
                 "retention.ms=9 | max.message.bytes=1 local.retention.ms=1",
             })
     void changeThatCanDeleteNothingNeedsNoConsent(String before, String change) {
+        write();
         assertThat(alter(before, "").status()).isEqualTo(204);
 
         assertThat(alter(change, ",'allow':[]").status()).isEqualTo(204);
@@ -127,6 +134,7 @@ abstract class ConsentTest {
 
     @Test
     void refusalNamesEachReason() {
+        write();
         HttpAnswer refused = alter("cleanup.policy=compact,delete retention.ms=30", ",'allow':[]");
 
         assertThat(refused.json().path("message").asText())
@@ -166,7 +174,7 @@ abstract class ConsentTest {
     }
 
     @Test
-    void compactedTopicWithRecordsGrowsOnlyByABareRequest() {
+    void compactedTopicWithRecordsGrowsForNoRequest() {
         alter("cleanup.policy=compact", "");
         assertThat(grow(",'allow':['more_partitions'],'validate_only':true").status())
                 .isEqualTo(200);
@@ -177,10 +185,36 @@ abstract class ConsentTest {
                         .path("error_name")
                         .asText())
                 .isEqualTo("COMPACTED_TOPIC_HAS_RECORDS");
+        assertThat(grow("").json().path("error_name").asText()).isEqualTo("COMPACTED_TOPIC_HAS_RECORDS");
         assertThat(partitions()).isEqualTo(1);
+    }
 
-        grow("");
+    @Test
+    void emptyTopicNeedsNoConfirmation() {
+        assertThat(alter("retention.ms=30 cleanup.policy=compact,delete", ",'allow':[]")
+                        .status())
+                .isEqualTo(204);
+        assertThat(grow(",'allow':[]").status()).isEqualTo(200);
         assertThat(partitions()).isEqualTo(6);
+    }
+
+    @Test
+    void rowsOfAnEmptyTopicsTableStillNeedConfirmation() {
+        alter(TABLE.strip(), "");
+
+        assertThat(needs(alter("tidemark.table.retention.ms=5", ",'allow':[]"))).containsExactly("lower_retention");
+    }
+
+    @Test
+    void recordThatArrivesAfterTheValidationMakesTheChangeNeedConfirmation() {
+        assertThat(alter("retention.ms=30", ",'allow':[],'validate_only':true").status())
+                .isEqualTo(204);
+        assertThat(grow(",'allow':[],'validate_only':true").status()).isEqualTo(200);
+
+        write();
+
+        assertThat(needs(alter("retention.ms=30", ",'allow':[]"))).containsExactly("lower_retention");
+        assertThat(needs(grow(",'allow':[]"))).containsExactly("more_partitions");
     }
 
     private void write() {

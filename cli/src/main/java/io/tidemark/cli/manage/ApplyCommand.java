@@ -21,6 +21,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Clock;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -106,7 +107,12 @@ public final class ApplyCommand implements Runnable {
                 int status = e instanceof ApiRefusal refusal && (!refusal.isFromGateway() || refusal.status() == 403)
                         ? refusal.status()
                         : 502;
-                throw new HttpErrorException(new HttpError(status, String.valueOf(e.getMessage())));
+                var failure = new HttpErrorException(new HttpError(status, String.valueOf(e.getMessage())));
+                if (e instanceof ApiRefusal refusal && refusal.body().has("error_name")) {
+                    throw failure.withFields(Map.of(
+                            "error_name", refusal.body().path("error_name").asText()));
+                }
+                throw failure;
             }
         };
     }

@@ -2,6 +2,7 @@ package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.json.Consent;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
@@ -15,6 +16,7 @@ final class ConsentedChanges {
     private final ApiClient api;
     private final String topic;
     private final List<String> reasons = new ArrayList<>();
+    private final List<String> needed = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
 
     ConsentedChanges(ApiClient api, String topic) {
@@ -38,6 +40,7 @@ final class ConsentedChanges {
             }
             JsonNode needs = e.body().path("needs");
             reasons.addAll(needs.findValuesAsText("reason"));
+            needed.addAll(needs.findValuesAsText("allow"));
             needs.findValuesAsText("allow").stream().distinct().forEach(body.withArray("allow")::add);
         }
         ApiCall call = ApiCall.json(method, path, body);
@@ -47,6 +50,10 @@ final class ConsentedChanges {
             report.run();
         });
         return this;
+    }
+
+    boolean needs(Consent consent) {
+        return needed.contains(consent.word());
     }
 
     void run(Confirmation confirmation) {

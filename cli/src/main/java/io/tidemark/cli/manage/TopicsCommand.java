@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.apply.ApplyPlan;
 import io.tidemark.api.json.ConfigWords;
+import io.tidemark.api.json.Consent;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
@@ -163,10 +164,6 @@ public final class TopicsCommand implements Runnable {
         if (changes.isEmpty() && partitions.isEmpty()) {
             throw new CommandFailure("Give a config such as retention.ms=-1, --reset or --partitions.");
         }
-        if (partitions.isPresent()
-                && changes.values().getOrDefault("cleanup.policy", "").contains("compact")) {
-            throw new CommandFailure(ApplyPlan.COMPACTION_WITH_GROWTH);
-        }
         ConsentedChanges consented = new ConsentedChanges(connection.connect(), topic);
         if (!changes.isEmpty()) {
             consented.configure(changes, () -> listing.say("Changed the configs of " + topic + "."));
@@ -176,6 +173,10 @@ public final class TopicsCommand implements Runnable {
                 "",
                 JsonNodeFactory.instance.objectNode().put("partitions_count", count),
                 () -> listing.say("The topic " + topic + " has " + count + " partitions.")));
+        if (consented.needs(Consent.MORE_PARTITIONS)
+                && changes.values().getOrDefault("cleanup.policy", "").contains("compact")) {
+            throw new CommandFailure(ApplyPlan.COMPACTION_WITH_GROWTH);
+        }
         consented.run(confirmation);
     }
 

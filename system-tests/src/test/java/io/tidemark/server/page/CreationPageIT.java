@@ -118,9 +118,6 @@ final class CreationPageIT extends PageWithLogins {
         user.sees("dialog .effect", preview);
 
         user.click("Save");
-        if (!stored.equals("-1")) {
-            user.click("Continue");
-        }
 
         user.sees("#done", "Saved");
         assertThat(config(topic, name)).isEqualTo(stored);
