@@ -7,6 +7,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.RecordCount;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
@@ -281,7 +282,7 @@ public final class SubscriptionsCommand implements Runnable {
             throws InterruptedException {
         Map<String, String> fields = selection.fields();
         ApiClient api = connection.connect();
-        ReplayOptions.Count count = selection.count(api, name.topic, fields);
+        RecordCount count = selection.count(api, name.topic, fields);
         if (count.records() == 0 && !count.isHeldBack()) {
             throw new CommandFailure("No record from " + fields.get("from") + " to " + fields.getOrDefault("to", "now")
                     + " is selected. Nothing was replayed.");

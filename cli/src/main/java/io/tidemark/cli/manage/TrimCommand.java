@@ -9,10 +9,12 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
+import io.tidemark.cli.client.RecordCount;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.cli.input.TypedTimes;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Spec;
         description = "delete the records before a time or an offset",
         footer = {
             "A partition keeps its first record at or after the time, and all that were written after that one.",
+            "If older records remain for that reason, the command counts them, and exits with status 1.",
             "",
             "  tidemark topics trim orders --before -30d --dry-run",
             "  tidemark topics trim orders --before-offset 5000 --partition 2"
@@ -130,6 +133,36 @@ final class TrimCommand implements Runnable {
                 dryRun ? "Would delete " + amount + ". Nothing was changed." : "Deleted " + amount + ".");
         if (deleted > 0) {
             TopicLeftovers.table(topic, api).forEach(topics.listing::summarize);
+        }
+        if (time.isPresent() && kept > 0) {
+            requireNoOlderRecords(api, time.get(), deleted);
+        }
+    }
+
+    /** A partition can only lose its beginning, so a late record stays behind a newer one that was written first. */
+    private void requireNoOlderRecords(ApiClient api, Instant time, long deleted) {
+        Map<String, String> query = new HashMap<>(Map.of("to", time.toString(), "isolation_level", "read_uncommitted"));
+        partition.ifPresent(number -> query.put("partition", number.toString()));
+        long older;
+        try {
+            older = RecordCount.of(api, topic, query).records();
+        } catch (ApiRefusal e) {
+            if (e.status() != 403) {
+                throw e;
+            }
+            spec.commandLine()
+                    .getErr()
+                    .println("tidemark: you may not read " + topic + ", so it is unknown whether older records remain");
+            return;
+        }
+        // A dry run still counts the records that it would delete. Their number includes offsets without a record.
+        long remaining = dryRun ? older - deleted : older;
+        if (remaining > 0) {
+            String amount = PartitionRange.count(remaining) + " from before " + before.orElseThrow();
+            throw new CommandFailure((dryRun ? "The topic would keep at least " : "The topic still has ") + amount
+                    + ". A trim deletes only the beginning of a partition, and stops at its first record from that time"
+                    + " or later. Older records that were written after that one stay. To delete them too, give a"
+                    + " later time or --before-offset, which also deletes the newer records in between.");
         }
     }
 

@@ -1,10 +1,8 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.RecordCount;
 import io.tidemark.cli.client.ZoneOption;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -38,26 +36,12 @@ public final class ReplayOptions {
         return fields;
     }
 
-    /** @param isHeldBack whether an open transaction may hold back further records of the range */
-    public record Count(long records, boolean isHeldBack) {}
-
     /** Counts the selected records. Warns as a read does. */
-    public Count count(ApiClient api, String topic, Map<String, String> fields) {
-        Map<String, String> query = new HashMap<>(fields);
-        query.put("buckets", "1");
-        JsonNode histogram;
-        boolean isHeldBack = false;
-        do {
-            histogram = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/histogram", query));
-            query.put("page_token", histogram.path("next_page_token").asText());
-            isHeldBack |= histogram
-                    .path("held_back")
-                    .valueStream()
-                    .anyMatch(held -> held.path("may_be_in_range").asBoolean());
-        } while (histogram.has("next_page_token"));
-        uncompared.add(histogram);
+    public RecordCount count(ApiClient api, String topic, Map<String, String> fields) {
+        RecordCount selected = RecordCount.of(api, topic, fields);
+        uncompared.add(selected.histogram());
         uncompared.print();
-        return new Count(histogram.at("/data/0/at_most").asLong(), isHeldBack);
+        return selected;
     }
 
     /** Fails if {@link #count} has met a text that might match, but is in no format. */

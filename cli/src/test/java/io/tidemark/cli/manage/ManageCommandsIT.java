@@ -48,6 +48,7 @@ class ManageCommandsIT {
     @Test
     void scriptNeedsYesForAChangeThatCanDelete() {
         run("topics create shrinking retention.ms=30d");
+        run("write shrinking v");
 
         CommandResult refused = result("topics configure shrinking retention.ms=1d");
 
@@ -62,6 +63,7 @@ class ManageCommandsIT {
     @Test
     void morePartitionsNeedConsentBeforeAnyChange() {
         run("topics create growing --partitions 1");
+        run("write growing v");
 
         CommandResult refused = result("topics configure growing segment.ms=1d --partitions 10");
 
@@ -78,6 +80,15 @@ class ManageCommandsIT {
 
         assertThat(result("topics configure keyless cleanup.policy=compact").err())
                 .contains("can delete all records without a key", "--yes");
+    }
+
+    @Test
+    void emptyTopicIsChangedWithoutConfirmation() {
+        run("topics create unused");
+
+        assertThat(result("topics configure unused retention.ms=1d cleanup.policy=compact,delete -p 4"))
+                .isEqualTo(new CommandResult(
+                        0, "Changed the configs of unused.\nThe topic unused has 4 partitions.\n", ""));
     }
 
     @Test
@@ -289,6 +300,24 @@ class ManageCommandsIT {
         assertThat(run("topics trim backfill --before 2026-05-03T00:00Z")).contains("\"log_start_offset\":4,");
         assertThat(run("read backfill").lines()).hasSize(2);
         assertThat(run("topics trim backfill --before 2026-06-01T00:00Z")).contains("\"log_start_offset\":8,");
+    }
+
+    @Test
+    void trimFailsAndCountsTheOlderRecordsThatRemainBehindANewerOne() {
+        run("topics create late");
+        for (String day : List.of("2019-01-01", "2026-03-01", "2020-01-01", "2020-01-02")) {
+            run("write late v --time " + day + "T00:00Z");
+        }
+
+        CommandResult dry = result("topics trim late --before 2026-01 --dry-run");
+        CommandResult trimmed = result("topics trim late --before 2026-01");
+
+        assertThat(dry.status()).isEqualTo(1);
+        assertThat(dry.err()).contains("would keep at least 2 records from before 2026-01");
+        assertThat(trimmed.status()).isEqualTo(1);
+        assertThat(trimmed.err())
+                .contains("Deleted 1 record", "still has 2 records from before 2026-01", "written after that one");
+        assertThat(result("topics trim late --before 2020-01").status()).isZero();
     }
 
     @Test
