@@ -119,7 +119,7 @@ public final class ApiClient implements Cluster {
         return new ApiClient(this, retrier.once(), MAX_TIME);
     }
 
-    private static Optional<URI> proxy(URI base, Map<String, String> environment) {
+    private static Optional<Proxies.Proxy> proxy(URI base, Map<String, String> environment) {
         try {
             return Proxies.forUrl(base, environment);
         } catch (IllegalArgumentException e) {

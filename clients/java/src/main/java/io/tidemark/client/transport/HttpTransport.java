@@ -113,12 +113,15 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     /** @param proxy absent for the one of Java's system properties, if there is any */
-    public HttpTransport(Optional<SSLContext> trust, Optional<URI> proxy) {
-        Optional<HttpHost> through = proxy.map(url -> new HttpHost(url.getScheme(), url.getHost(), url.getPort()));
-        Optional<CredentialsProvider> proxyLogin = proxy.map(URI::getUserInfo)
-                .map(login -> login.split(":", 2))
+    public HttpTransport(Optional<SSLContext> trust, Optional<Proxies.Proxy> proxy) {
+        Optional<HttpHost> through = proxy.map(url -> new HttpHost(url.scheme(), url.host(), url.port()));
+        Optional<CredentialsProvider> proxyLogin = proxy.filter(
+                        url -> !url.user().isEmpty())
                 .map(login -> CredentialsProviderBuilder.create()
-                        .add(through.orElseThrow(), login[0], (login.length > 1 ? login[1] : "").toCharArray())
+                        .add(
+                                through.orElseThrow(),
+                                login.user(),
+                                login.password().toCharArray())
                         .build());
         this.client = HttpClients.custom()
                 .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()

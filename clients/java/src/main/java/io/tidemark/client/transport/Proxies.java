@@ -1,16 +1,41 @@
 package io.tidemark.client.transport;
 
 import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the proxy that the environment and the system properties give for a URL. */
 public final class Proxies {
+    /** The login ends at the last "@", so the user and the password can have one too. A path is ignored, as by curl. */
+    private static final Pattern URL = Pattern.compile(
+            "(?<scheme>https?)://(?:(?<user>[^:]*)(?::(?<password>.*))?@)?"
+                    + "(?<host>[\\w-]+(?:\\.[\\w-]+)*\\.?|\\[[\\da-f:.]+])(?::(?<port>\\d{1,5}))?(?:/[^@]*)?",
+            Pattern.CASE_INSENSITIVE);
+
+    /**
+     * An HTTP proxy. A {@link URI} cannot stand for it, because that takes no host with an underscore.
+     *
+     * @param port -1 for the default of the scheme
+     * @param user empty without a login
+     */
+    public record Proxy(String scheme, String host, int port, String user, String password) {
+        /** Leaves out the login. */
+        @Override
+        public String toString() {
+            return scheme + "://" + host + (port < 0 ? "" : ":" + port);
+        }
+    }
+
     private Proxies() {}
 
     /**
@@ -19,7 +44,7 @@ public final class Proxies {
      *
      * @throws IllegalArgumentException if the variable has no URL
      */
-    public static Optional<URI> forUrl(URI url, Map<String, String> environment) {
+    public static Optional<Proxy> forUrl(URI url, Map<String, String> environment) {
         String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT);
         if (Endpoints.isThisMachine(url)
                 || entries(property("http.nonProxyHosts")).anyMatch(entry -> host.matches(pattern(entry)))) {
@@ -75,14 +100,27 @@ public final class Proxies {
                 .collect(Collectors.joining(".*"));
     }
 
-    private static URI parse(String name, String text) {
-        // The message leaves out the text, which may have a password.
-        if (!text.matches("https?://([\\w.~%!$&'()*+,;=:-]+@)?([a-zA-Z\\d.-]+|\\[[\\da-fA-F:.]+])(:\\d{1,5})?/?")
-                || text.matches(".*%(?!\\p{XDigit}{2}).*")
-                || Endpoints.parse(text.replaceFirst("//.*@", "//"), "http").isEmpty()) {
-            throw new IllegalArgumentException(
-                    name + " must look like http://proxy:3128. To connect directly, put the host into NO_PROXY.");
+    private static Proxy parse(String name, String text) {
+        Matcher url = URL.matcher(text);
+        if (url.matches()) {
+            int port = Integer.parseInt(Objects.requireNonNullElse(url.group("port"), "-1"));
+            if (port <= 65_535) {
+                String scheme = url.group("scheme").toLowerCase(Locale.ROOT);
+                return new Proxy(
+                        scheme, url.group("host"), port, decode(url.group("user")), decode(url.group("password")));
+            }
         }
-        return URI.create(text);
+        // The message leaves out the text, which may have a password.
+        throw new IllegalArgumentException(
+                name + " must look like http://proxy:3128. To connect directly, put the host into NO_PROXY.");
+    }
+
+    /** A plus sign stands for itself, and so does a percent sign that begins no escape. */
+    private static String decode(@Nullable String part) {
+        if (part == null) {
+            return "";
+        }
+        String escaped = part.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+        return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
     }
 }

@@ -24,7 +24,7 @@ final class ProxiesTest {
     @ParameterizedTest
     @CsvSource({
         "https://api.example, http://secure:1",
-        "http://winner.example, http://ann:s%40@plain:2",
+        "http://winner.example, http://ann:s@@plain:2",
         "https://api.inner.example, ''",
         "https://a.wild.example, ''",
         "http://10.0.0.1, ''",
@@ -32,14 +32,15 @@ final class ProxiesTest {
         "http://[::1]:8080, ''"
     })
     void proxyFollowsTheVariablesButNeverTakesLoopback(URI url, String proxy) {
-        assertThat(Proxies.forUrl(url, VARIABLES).map(URI::toString).orElse("")).isEqualTo(proxy);
+        assertThat(Proxies.forUrl(url, VARIABLES).map(ProxiesTest::text).orElse(""))
+                .isEqualTo(proxy);
     }
 
     @ParameterizedTest
     @CsvSource({
         "http.nonProxyHosts=a|*.EXAMPLE, ''",
         "http.nonProxyHosts=example, http://secure:1",
-        "http.proxyUser=bo http.proxyPassword=p@:, http://bo:p%40%3A@secure:1",
+        "http.proxyUser=bo http.proxyPassword=p@:, http://bo:p@:@secure:1",
         "https.proxyHost=p https.proxyPort=3 http.proxyUser=bo, http://bo:@p:3",
         "https.proxyHost=p https.proxyUser=cy http.proxyUser=bo, http://cy:@p:443",
         "https.proxyHost=p https.proxyUser=cy http.nonProxyHosts=api.*, ''"
@@ -52,7 +53,7 @@ final class ProxiesTest {
                     .forEach(pair -> System.setProperty(pair[0], pair[1]));
 
             assertThat(Proxies.forUrl(URI.create("https://api.example"), VARIABLES)
-                            .map(URI::toString)
+                            .map(ProxiesTest::text)
                             .orElse(""))
                     .isEqualTo(proxy);
         } finally {
@@ -61,7 +62,25 @@ final class ProxiesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ann:100%@p:1", "p:99999", "a..b", "socks5://p"})
+    @CsvSource({
+        "http://corp_proxy:3128, corp_proxy, 3128, '', ''",
+        "HTTP://Proxy.example./, Proxy.example., -1, '', ''",
+        "http://ann@corp.example:s@cret@proxy:1, proxy, 1, ann@corp.example, s@cret",
+        "ann%40corp:100%+1@proxy:1, proxy, 1, ann@corp, 100%+1",
+        "http://CORP\\ann:a#b/c@[::1]:1/, [::1], 1, CORP\\ann, a#b/c"
+    })
+    void usualSpellingsOfAProxyAreAccepted(String text, String host, int port, String user, String password) {
+        assertThat(Proxies.forUrl(URI.create("https://api.example"), Map.of("HTTPS_PROXY", text)))
+                .contains(new Proxies.Proxy("http", host, port, user, password));
+    }
+
+    private static String text(Proxies.Proxy proxy) {
+        String login = proxy.user().isEmpty() ? "" : proxy.user() + ":" + proxy.password() + "@";
+        return proxy.toString().replace("://", "://" + login);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann:secret@", "p:99999", "a..b", "socks5://p"})
     void wrongProxyIsRefusedWithoutItsPassword(String proxy) {
         assertThatThrownBy(() -> Proxies.forUrl(URI.create("https://api.example"), Map.of("HTTPS_PROXY", proxy)))
                 .hasMessage(
