@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The options that select records by their text. A command includes them as a mixin. */
@@ -50,7 +52,11 @@ final class TextFilter {
     boolean ignoresCase;
 
     void check() {
-        if (ignoresCase && !isSearch()) {
+        // A script may give -i with an optional search. But with a condition or a key, it may be meant for those.
+        ParseResult given = spec.commandLine().getParseResult();
+        if (ignoresCase
+                && !isSearch()
+                && Stream.of("--where", "--filters", "--key").anyMatch(given::hasMatchedOption)) {
             throw new ParameterException(
                     spec.commandLine(), "-i needs --grep, --regex or --exclude. For --where, use --where-ignore-case");
         }

@@ -103,8 +103,9 @@ class SearchCommandsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"read", "histogram", "tail"})
-    void ignoreCaseWithoutATextIsRefused(String command) {
-        assertThat(run(command, "shop", "-i").status()).isEqualTo(2);
+    void ignoreCaseWithoutATextIsRefusedOnlyIfItCouldMeanAnotherOption(String command) {
+        assertThat(run(command, "shop", "-i").status()).isZero();
+        assertThat(run(command, "shop", "-i", "--key=a").status()).isEqualTo(2);
         assertThat(run(command, "shop", "-i", "--grep=oslo").err()).isEmpty();
     }
 
