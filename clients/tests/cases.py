@@ -1097,15 +1097,21 @@ class Reading(Case):
                 self.fails("differs in: start", do, take=1, query={"start": at(1), "cursor": cursor})
             self.fails("differs in: end", "read", query={**back, "end": "2100-01-02"})
 
+    def test_missing_time_is_an_open_end(self):
+        self.create()
+        self.write(*"ab")
+
+        self.assertEqual(self.texts(query={"start": None, "end": None}), [*"ab"])
+
     def test_missing_value_selects_nothing_more(self):
         # An int of Java cannot be null.
-        names = ["start", "search", "key", "exact_key", "filters"] + ["partition"] * (self.language != "java")
-        for do, name in [*itertools.product(["read", "follow", "splits"], names), ("read", "end"), ("read", "split")]:
+        names = ["search", "key", "exact_key", "filters"] + ["partition"] * (self.language != "java")
+        for do, name in [*itertools.product(["read", "follow", "splits"], names), ("read", "split")]:
             self.fails(f"(?i)^{name.replace('_', '_?')} is (None|null)", do, take=1, query={name: None})
         self.fails("no list of patterns", "read", query={"filters": []})
         self.assertEqual(self.proxy.requests, [])
 
-    def test_second_loop_fails_or_in_java_reads_anew(self):
+    def test_second_loop_over_an_ended_read_fails_or_in_java_reads_anew(self):
         self.create()
         self.write(*"ab")
         for job, again in (
@@ -1116,6 +1122,9 @@ class Reading(Case):
         ):
             if self.language == "java":
                 self.assertEqual(self.do("loop_twice", **job)[1], [*again])
+            elif self.language == "python" and "take" in job:
+                # In TypeScript, a break closes the read.
+                self.assertEqual(self.do("loop_twice", **job)[1], [*again[1:]])
             else:
                 self.fails("one loop", "loop_twice", **job)
 
@@ -1298,6 +1307,10 @@ class Stats(Case):
             found = self.do("stats", query={"start": start, "end": end} | tokyo)
             self.assertEqual(found["groups"], [[1779289200000, count]])
         self.assertEqual(self.do("stats", query={"end": "2026-05-21"})["groups"], [[None, 3]])
+        for zone in {}, tokyo:
+            self.assertEqual(
+                self.do("stats", query={"start": "2026", "end": "2026-06"} | zone), self.do("stats", query=zone)
+            )
         self.fails("not a clear time", "stats", query={"start": "2026-05-21 01:01"})
 
     def test_field_that_no_record_has_is_named(self):
@@ -1741,6 +1754,16 @@ class Errors(Case):
         self.write_fails("No secure connection.*TIDEMARK_CA", url=URL, connect={"ca": os.environ["CASES_OTHER_CA"]})
 
     @only_on("server")
+    def test_password_from_a_file_with_a_byte_order_mark_is_accepted(self):
+        self.create()
+        driver = rig.Driver(self.language, {"TIDEMARK_PASSWORD": f"\ufeff{os.environ['TIDEMARK_PASSWORD']}\r\n"})
+        self.addCleanup(driver.kill)
+
+        driver.begin({"do": "write", "url": URL, "topic": self.topic, "record": {"value": None}})
+
+        self.assertEqual(driver.answer(), {"result": [0, 0]})
+
+    @only_on("server")
     def test_password_never_goes_in_the_clear_to_another_machine(self):
         # The client refuses this when it is made, and the job "event" sends no request.
         login = {"user": "ann", "password": "s3cret"}
@@ -1753,9 +1776,9 @@ class Errors(Case):
 class Proxies(Case):
     def write_with(self, url, offset, variables):
         """Returns the targets that the proxy has seen. It leads each of them to the server."""
-        tunnel = Tunnel(URL, base64("ann:s3cret@"))
+        tunnel = Tunnel(URL, base64("ann@corp.example:s3cret@"))
         self.addCleanup(tunnel.server_close)
-        proxy = f"http://ann:s3cret%40@127.0.0.1:{tunnel.server_port}"
+        proxy = f"http://ann@corp.example:s3cret%40@127.0.0.1:{tunnel.server_port}"
         driver = rig.Driver(self.language, {"HTTPS_PROXY": proxy, "HTTP_PROXY": proxy, "NO_PROXY": "", **variables})
         self.addCleanup(driver.kill)
         driver.begin({"do": "write", "url": url, "topic": self.topic, "record": {"value": None}})
@@ -1819,15 +1842,20 @@ class Queues(Case):
             self.assertEqual(logged.count("also gets aborted records"), count)
 
     @only_on("server", "functions")
-    def test_work_refuses_a_queue_that_would_share_its_letters(self):
+    def test_queues_with_one_name_on_two_topics_have_separate_dead_letters(self):
         job = {"group": self.topic, "log": str(self.calls), "stop_after": 1}
-        self.create()
-        self.write("a")
-        self.do("work", **job)
-        self.topic += "-2"
-        self.create()
+        for _ in range(2):
+            self.topic += "-2"
+            self.create()
+            self.write("reject")
+            self.do("work", **job)
 
-        self.fails(f"such as {job['group']}-{self.topic}", "work", **job)
+        logged = self.warnings("work", letters=True, **job)
+
+        self.assertNotIn("other topics", logged)
+        self.assertEqual(len(self.do("read", topic=f"dlq.{job['group']}")), 1)
+        own = self.directly("GET", f"/topics/{self.topic}/queues/{job['group']}")["dead_letter_topic"]
+        self.assertEqual(len(self.do("read", topic=own)), 1)
 
     @only_on("server", "functions")
     def test_failure_releases_and_reject_makes_a_letter_with_its_reason(self):
@@ -1845,24 +1873,19 @@ class Queues(Case):
 
     @only_on("server")
     def test_letters_of_another_topic_are_handled_with_one_warning(self):
-        own = self.topic
-        job = {"group": own, "log": str(self.calls), "stop_after": 2}
-        topics = {own: 0, f"{own}-payment": 1}
-        for topic in topics:
-            self.topic = topic
-            self.create()
-            self.directly("PUT", f"/topics/{self.topic}/queues/{own}", {"start": "earliest", "dead_letters": False})
-        configs = {"topic.name": f"dlq.{own}", "copy.record.enable": "true"}
-        changes = [{"name": f"errors.deadletterqueue.{name}", "value": value} for name, value in configs.items()]
-        self.directly("POST", f"/groups/{own}/configs:alter", {"data": changes})
-        for topic, count in topics.items():
-            self.topic = topic
-            self.write("reject", "reject")
-            self.do("work", **job)
+        job = {"group": self.topic, "log": str(self.calls), "stop_after": 2}
+        self.create()
+        self.write("reject", "reject")
+        self.do("work", **job)
+        # The queue that follows a deleted one takes over the dead-letter topic of the group.
+        self.directly("DELETE", f"/topics/{self.topic}/queues/{job['group']}")
+        self.topic += "-payment"
+        self.create()
+        self.directly("PUT", f"/topics/{self.topic}/queues/{job['group']}", {"start": "earliest"})
 
-            logged = self.warnings("work", topic=own, letters=True, **job)
+        logged = self.warnings("work", letters=True, **job)
 
-            self.assertEqual(logged.count(f"such as {self.topic}. Give each topic its own group"), count)
+        self.assertEqual(logged.count(f"such as {job['group']}. Give each topic its own group"), 1)
 
     def test_worker_receives_only_what_it_can_begin_and_a_signal_lets_handlers_end(self):
         self.create()

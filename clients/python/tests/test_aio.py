@@ -203,6 +203,17 @@ def test_splits_are_found_and_read_with_the_lowest_priority(api):
     assert [request.headers.get("Priority") for request in api.requests] == [None, "u=7"]
 
 
+def test_one_loop_continues_after_anext(api, topic):
+    api.answers.append(page(*map(fields, range(3))))
+
+    async def main():
+        records = topic.read(end="now")
+        await anext(records)
+        assert [record.offset async for record in records] == [1, 2]
+
+    run(main())
+
+
 def test_second_loop_over_a_read_fails(api, topic):
     api.answers.append(page(fields(0)))
 

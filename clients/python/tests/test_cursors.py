@@ -104,6 +104,43 @@ def test_none_does_not_turn_off_read_committed(topic):
         topic.read(read_committed=None)
 
 
+def test_none_is_an_open_end(api, topic):
+    api.answers.extend([page(fields(0)), page(fields(0))])
+
+    next(topic.read())
+    next(topic.read(start=None, end=None))
+
+    assert api.requests[1].documents == api.requests[0].documents
+
+
+@pytest.mark.parametrize("option", ["key", "exact_key", "search", "regex", "exclude", "where", "filters", "partition"])
+def test_none_is_no_key_search_or_filter(topic, option):
+    with pytest.raises(ValueError, match=f"{option} is None"):
+        topic.read(**{option: None})
+
+
+@pytest.mark.parametrize("count", [0, 1, 3])
+def test_one_loop_continues_after_next(api, topic, count):
+    api.answers.append(page(*map(fields, range(count))))
+    records = topic.read(end="now")
+
+    next(records, None)
+
+    assert [record.offset for record in records] == list(range(1, count))
+    with pytest.raises(TidemarkError, match="one loop"):
+        list(records)
+
+
+def test_loop_after_a_failed_next_raises(api, topic):
+    api.answers.append((403, {"error_code": 40301}))
+    records = topic.read()
+    with pytest.raises(TidemarkError):
+        next(records)
+
+    with pytest.raises(TidemarkError, match="one loop"):
+        list(records)
+
+
 def test_one_iterator_of_a_read_can_be_taken_in_parts(api, topic):
     api.answers.append(page(*map(fields, range(3))))
     records = topic.read(end="now")

@@ -15,7 +15,7 @@ import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord
 import { compareSettings } from "./settings.js";
 import { findSplits, parseSplit, type Splits } from "./splits.js";
 import { type Question, type Stats, StatsRead } from "./stats.js";
-import { durationMs, forApi, localText, moves, type Time, timeMs } from "./times.js";
+import { forApi, localText, moves, retentionMs, type Time, timeMs } from "./times.js";
 import { type Many, Writer } from "./write.js";
 
 export interface TopicOptions {
@@ -47,8 +47,8 @@ export interface WriteOptions {
 }
 
 interface SearchOptions extends ReaderOptions {
-  /** The first time that is included. */
-  start?: Time;
+  /** The first time that is included. Null and undefined are an open end. */
+  start?: Time | null | undefined;
   /** A text in the key, the value or a header. */
   search?: string;
   /** Like `search`, with a regular expression in the syntax of RE2, such as "(?i)error|fatal". */
@@ -72,8 +72,8 @@ interface SearchOptions extends ReaderOptions {
 }
 
 export interface ReadOptions extends SearchOptions {
-  /** The first time that is left out. */
-  end?: Time;
+  /** The first time that is left out. Null and undefined are an open end. */
+  end?: Time | null | undefined;
   /** Goes on after an earlier read: to the present end, or back if both are `newestFirst`. Select what that read did, or nothing. */
   cursor?: string | Uint8Array | undefined;
   newestFirst?: boolean;
@@ -189,7 +189,10 @@ export class Topic<V = unknown> {
       "retention",
       "configs",
     ]);
-    const settings = { ...configs, ...(retention === undefined ? {} : { "retention.ms": retentionMs(retention) }) };
+    const settings = {
+      ...configs,
+      ...(retention === undefined ? {} : { "retention.ms": checkedRetention(retention) }),
+    };
     const entries = Object.entries(settings).map(([name, value]) => ({ name, value: String(value) }));
     try {
       await this.#http.json("POST", "/topics", {
@@ -233,7 +236,7 @@ export class Topic<V = unknown> {
     return count;
   }
 
-  /** Returns a producer, whose records wait up to `lingerMs` for others. Close it. */
+  /** Returns a producer, whose records wait up to `lingerMs` for others. Close it, or declare it with `await using`. */
   producer(options: { lingerMs?: number; idempotencyKey?: boolean } = {}): Producer<V> {
     if (options && "unlessChanged" in options) {
       throw new TypeError("A producer takes no condition. Call write or writeAll.");
@@ -385,8 +388,6 @@ function refuseBesideASplit(options: ReadOptions): void {
 }
 
 const NEED_VALUES = [
-  "start",
-  "end",
   "search",
   "regex",
   "exclude",
@@ -435,8 +436,8 @@ function requireFields(pattern: object, path: string): void {
   }
 }
 
-function retentionMs(retention: string): number {
-  const ms = retention === "forever" ? -1 : durationMs(String(retention));
+function checkedRetention(retention: string): number {
+  const ms = retentionMs(String(retention));
   if (Number.isNaN(ms)) {
     throw new RangeError(`${JSON.stringify(retention)} is not a retention. Give a time such as "30d", or "forever".`);
   }

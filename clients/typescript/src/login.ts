@@ -74,7 +74,8 @@ export function chooseLogin(url: string, options: ConnectOptions): Login {
   if (protocol !== "https:" && !THIS_MACHINE.test(hostname)) {
     throw new TidemarkError(`Others could read a password on its way to ${url}. Begin the URL with https://.`);
   }
-  return withPassword(user, options.password ?? environment().TIDEMARK_PASSWORD?.replace(/[\r\n]+$/, ""));
+  // Editors add a byte order mark and line ends to the file that fills the variable.
+  return withPassword(user, options.password ?? environment().TIDEMARK_PASSWORD?.replace(/^\uFEFF|[\r\n]+$/g, ""));
 }
 
 const NOBODY: Login = {

@@ -1,5 +1,7 @@
 /** Writes records in the background. */
 
+/// <reference lib="esnext.disposable" preserve="true" />
+
 import { type Encoding, type Entry, entryOf, recordOf, sizeOf } from "./encoder.js";
 import { messageOf, TidemarkError, warn } from "./errors.js";
 import { sleep } from "./http.js";
@@ -86,6 +88,11 @@ export class Producer<V = unknown> {
   close(): Promise<void> {
     this.#isClosed = true;
     return this.flush();
+  }
+
+  /** Lets `await using` close the producer. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   #wakeIfDue(): void {

@@ -51,7 +51,9 @@ export class Reader<V> {
   /** How many records were not new. Backwards, only those since the last new one count. */
   #skipped = 0;
   #pagesWithRecords = 0;
-  #loop: "new" | "running" | "over" = "new";
+  /** A read is closed if an error, a `break` or `return()` has ended it early. */
+  #state: "open" | "exhausted" | "closed" = "open";
+  #hasLooped = false;
   #heldBack = new Map<number, number>();
 
   constructor(pages: Pages, start: Cursor, settings: Settings) {
@@ -72,10 +74,11 @@ export class Reader<V> {
     const cursor = { get: () => this.#cursor() };
     const heldBack = { get: () => this.#heldBack };
     const loop = (): Records<V> => {
-      // A follower has no whole result, so a loop may go on after its next().
-      if (this.#loop === "over" || (this.#loop === "running" && !this.#settings.follows)) {
+      // A loop continues after next(). It must not pass for the loop over an empty read.
+      if (this.#state === "closed" || (this.#state === "exhausted" && this.#hasLooped)) {
         throw new TidemarkError(SECOND_LOOP);
       }
+      this.#hasLooped = true;
       return records;
     };
     const records = Object.defineProperties(this.#all(ready), {
@@ -110,7 +113,6 @@ export class Reader<V> {
   }
 
   async *#all(ready: Promise<void>): AsyncGenerator<TopicRecord<V>, void> {
-    this.#loop = "running";
     const { follows, signal } = this.#settings;
     let knowsTheEnd = false;
     try {
@@ -127,14 +129,15 @@ export class Reader<V> {
         // An empty page is not the end.
         if (!page.next_page_token || (page.caught_up && knowsTheEnd && !follows)) {
           this.#witness.hasEnded = this.#left > 0;
-          return;
+          break;
         }
         if (page.caught_up && follows) {
           await sleep(page.retry_after_ms ?? PAUSE_MS, signal);
         }
       }
+      this.#state = "exhausted";
     } finally {
-      this.#loop = "over";
+      if (this.#state === "open") this.#state = "closed";
       this.#pages.close();
     }
   }

@@ -125,6 +125,23 @@ function fingerprint(value: unknown): string {
   }
 }
 
+/** Replaces what JSON.stringify would refuse or garble. */
+function forJson(data: unknown): unknown {
+  if (typeof data === "bigint") {
+    return JSON.rawJSON(String(data));
+  }
+  if (ArrayBuffer.isView(data)) {
+    return `base64:${toBase64(data as Uint8Array)}`;
+  }
+  if (Array.isArray(data)) {
+    return data.map(forJson);
+  }
+  if (kindOf(data) === "Object" && !JSON.isRawJSON(data) && !("toJSON" in (data as object))) {
+    return Object.fromEntries(Object.entries(data as object).map(([name, part]) => [name, forJson(part)]));
+  }
+  return data;
+}
+
 /** A failed JSON.parse is slow, and most texts show at once that they are no JSON. */
 const MAY_BE_JSON = /^\s*(?:[{["]|(?:-?\d[\d.eE+-]*|true|false|null)\s*$)/;
 
@@ -275,6 +292,33 @@ export class TopicRecord<V = unknown> {
       throw new TidemarkError(NO_CURSOR);
     }
     return textOf(this.#cursors.after(this.#count));
+  }
+
+  /**
+   * Gives `JSON.stringify` the whole record. Headers are pairs of a name and a text. Bytes that are no text become a
+   * string such as "base64:/w==", and a bigint keeps its digits.
+   */
+  toJSON(): {
+    topic: string;
+    partition: number;
+    offset: number;
+    time: string;
+    key: unknown;
+    value: unknown;
+    headers: [string, string | null][];
+    deliveryCount: number | undefined;
+  } {
+    const { topic, partition, offset, deliveryCount } = this;
+    return {
+      topic,
+      partition,
+      offset,
+      time: this.time.toJSON(),
+      key: forJson(this.key),
+      value: forJson(this.value),
+      headers: this.headers.map(([name, data]) => [name, forJson(data && textOrBytes(data)) as string | null]),
+      deliveryCount,
+    };
   }
 
   /** @internal */

@@ -2,13 +2,15 @@
 
 import { kindOf } from "./encoding.js";
 
-/** A date, milliseconds since 1970, or a text such as "-1h", "now", "2026-05-20" (in UTC) or "2026-05-20 16:00+02:00". */
-export type Time = Date | number | string;
+/**
+ * A Date, a Temporal.Instant or ZonedDateTime, milliseconds since 1970, or a text such as "-1h", "now", "2026-05" or
+ * "2026-05-20" (both in UTC), or "2026-05-20 16:00+02:00".
+ */
+export type Time = Date | { readonly epochMilliseconds: number } | number | string;
 
 /** The API takes a smaller number for seconds, and refuses it. */
 const FIRST_CLEAR_MS = 100_000_000_000;
 
-const YEAR_MS = 365 * 86_400_000;
 const UNITS: [RegExp, number][] = [
   [/^(ms|milliseconds?)$/, 1],
   [/^(s|secs?|seconds?)$/, 1000],
@@ -16,14 +18,18 @@ const UNITS: [RegExp, number][] = [
   [/^(h|hrs?|hours?)$/, 3_600_000],
   [/^(d|days?)$/, 86_400_000],
   [/^(w|weeks?)$/, 604_800_000],
-  [/^(y|years?)$/, YEAR_MS],
+  [/^(y|years?)$/, 365 * 86_400_000],
 ];
 /** Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes. */
 const MONTHS_OR_MINUTES = /(?:^|[^\d hH]) *\d+ *M(?![a-zA-Z])/;
-const CALENDAR = /^(\d{4}-\d\d-\d\d)(?:[t ](\d\d:\d\d)(:\d\d)?(\.\d+)? ?(?:z|utc|([+-]\d\d)(?::?(\d\d))?))?$/;
+const CALENDAR = /^(\d{4}-\d\d-\d\d)(?:(?:[t ](\d\d:\d\d)(:\d\d)?(\.\d+)? ?| )(?:z|utc|([+-]\d\d)(?::?(\d\d))?))?$/;
+/** Other numbers of four digits are more likely an offset. */
+const YEAR_OR_MONTH = /^(19[7-9]\d|20\d\d|\d{4}-\d\d)(?= |$)/;
+const AGO = /^(?:now|-(.+)|(.+)ago)$/i;
+const CALENDAR_AMOUNT = /(\d{1,11}) *(y|years?|months?)(?![a-z]) */gi;
 
 /** Reads a text such as 1h30m. Returns NaN for any other. */
-export function durationMs(typed: string): number {
+function durationMs(typed: string): number {
   const text = typed.toLowerCase();
   let total = /^(\d{1,11} *[a-z]+ *)+$/.test(text) && !MONTHS_OR_MINUTES.test(typed) ? 0 : NaN;
   for (const [, count, name = ""] of text.matchAll(/(\d+) *([a-z]+)/g)) {
@@ -34,45 +40,79 @@ export function durationMs(typed: string): number {
 
 /** Returns the milliseconds since 1970, and refuses what could mean several times. */
 export function timeMs(time: Time): number {
-  const isText = typeof time === "string";
-  const ms = isText ? fromText(time.trim()) : Number(time);
-  // Number also makes small numbers of null, true and [].
-  if (!Number.isSafeInteger(ms) || ms < (isText || kindOf(time) === "Date" ? 0 : FIRST_CLEAR_MS)) {
+  const ms = msOf(time);
+  if (!Number.isSafeInteger(ms) || ms < 0) {
     throw new RangeError(
-      `${isText ? JSON.stringify(time) : String(time)} is not a clear time since 1970. Give a Date, milliseconds, or a text such as` +
+      `${typeof time === "string" ? JSON.stringify(time) : String(time)} is not a clear time since 1970.` +
+        " Give a Date, a Temporal.Instant or ZonedDateTime, milliseconds, or a text such as" +
         ' "-1h", "now", "2026-05-20" (in UTC) or "2026-05-20 16:00+02:00".',
     );
   }
   return ms;
 }
 
-/** Returns whether a time counts from now, as "-1h" does. */
-export const moves = (time: Time | undefined): boolean =>
-  typeof time === "string" && !CALENDAR.test(time.trim().toLowerCase());
+function msOf(time: Time): number {
+  if (typeof time === "string") {
+    return fromText(time.trim());
+  }
+  if (typeof time === "number" || typeof time === "bigint") {
+    return time < FIRST_CLEAR_MS ? NaN : Number(time);
+  }
+  if (kindOf(time) === "Date") {
+    return Number(time);
+  }
+  // This also fits a polyfill of Temporal. The types of Temporal without a time zone lack the property.
+  return (time as { epochMilliseconds?: number } | null)?.epochMilliseconds ?? NaN;
+}
 
-/** Returns the text of a date or a time that names no zone. */
-export const localText = (time: Time | undefined): string | undefined =>
-  typeof time === "string" ? /^\d{4}-\d\d-\d\d([Tt ][\d:.]+)?$/.exec(time.trim())?.[0] : undefined;
+/** Returns whether a time counts from now, as "-1h" does. */
+export const moves = (time: Time | null | undefined): boolean => typeof time === "string" && AGO.test(time.trim());
+
+/** Returns the text of a date or a time that names no time zone. */
+export const localText = (time: Time | null | undefined): string | undefined =>
+  typeof time === "string" ? /^\d{4}-\d\d-\d\d([Tt ][\d:.]+)?$/.exec(withDay(time.trim()))?.[0] : undefined;
+
+/** Replaces a year or a month by its first day. */
+const withDay = (text: string): string => text.replace(YEAR_OR_MONTH, (start) => `${start}-01-01`.slice(0, 10));
 
 function fromText(text: string): number {
-  const calendar = CALENDAR.exec(text.toLowerCase());
-  if (calendar) {
-    const [, day = "", minute = "00:00", second = ":00", fraction = ".", zoneHour = "+00", zoneMinute = "00"] =
-      calendar;
-    // Date takes 30 February for a day in March.
-    const exists = new Date(day).getUTCDate() === Number(day.slice(-2));
-    const millis = fraction.padEnd(4, "0").slice(0, 4);
-    return exists ? Date.parse(`${day}T${minute}${second}${millis}${zoneHour}:${zoneMinute}`) : NaN;
+  const ago = AGO.exec(text);
+  if (ago) {
+    return beforeNow(ago[1] ?? ago[2] ?? "0s");
   }
-  const [, after, before] = /^-(.+)$|^(.+)ago$/i.exec(text.toLowerCase() === "now" ? "-0s" : text) ?? [];
-  // Years follow the calendar, as in the commands. 29 February becomes the 28th, and not a day in March.
-  const years = [...text.matchAll(/(\d+) *y/gi)].reduce((sum, [, count]) => sum + Number(count), 0);
-  const start = new Date(Date.now());
-  const month = start.getUTCMonth();
-  start.setUTCFullYear(Math.max(1, start.getUTCFullYear() - years));
-  if (start.getUTCMonth() !== month) start.setUTCDate(0);
-  return Math.max(0, start.getTime() - (durationMs(after ?? before ?? "") - years * YEAR_MS));
+  if (/^\d{13}$/.test(text)) {
+    return Number(text);
+  }
+  const calendar = CALENDAR.exec(withDay(text).toLowerCase());
+  if (!calendar) {
+    return NaN;
+  }
+  const [, day = "", minute = "00:00", second = ":00", fraction = ".", zoneHour = "+00", zoneMinute = "00"] = calendar;
+  // Date takes 30 February for a day in March, and 24:00 for the next day.
+  const exists = new Date(day).getUTCDate() === Number(day.slice(-2)) && minute < "24";
+  const millis = fraction.padEnd(4, "0").slice(0, 4);
+  return exists ? Date.parse(`${day}T${minute}${second}${millis}${zoneHour}:${zoneMinute}`) : NaN;
 }
+
+/** Months and years follow the calendar, as in the CLI. */
+function beforeNow(words: string): number {
+  const amounts = words.replace(/\b(an?|one) /gi, "1 ").replace(/,|\band /gi, " ");
+  let months = 0;
+  for (const [, count, unit = ""] of amounts.matchAll(CALENDAR_AMOUNT)) {
+    months += Number(count) * (/^m/i.test(unit) ? 1 : 12);
+  }
+  const start = new Date(Date.now());
+  const day = start.getUTCDate();
+  start.setUTCMonth(start.getUTCMonth() - Math.min(months, 12_000));
+  if (start.getUTCDate() !== day) {
+    // The month is too short for that day, so its last day counts.
+    start.setUTCDate(0);
+  }
+  return Math.max(0, start.getTime() - durationMs(amounts.replace(CALENDAR_AMOUNT, "0s")));
+}
+
+/** Reads a duration or "forever". Returns NaN for any other text. */
+export const retentionMs = (text: string): number => (text.toLowerCase() === "forever" ? -1 : durationMs(text));
 
 export function forApi(time: Time | null | undefined): number | string | undefined {
   const ms = time === undefined || time === null ? undefined : timeMs(time);

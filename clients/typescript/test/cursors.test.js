@@ -107,7 +107,7 @@ test("options that contradict the cursor are named", async (t) => {
 test("undefined selects nothing more, also inside a pattern", async (t) => {
   const { topic, requests } = await start(t);
 
-  for (const name of ["start", "end", "search", "key", "exactKey", "filters", "partition", "split"]) {
+  for (const name of ["search", "key", "exactKey", "filters", "partition", "split"]) {
     assert.throws(() => topic.read({ [name]: undefined }), new RegExp(`${name} is undefined`));
   }
   assert.throws(() => topic.read({ search: "" }), /search is empty/);
@@ -116,6 +116,27 @@ test("undefined selects nothing more, also inside a pattern", async (t) => {
   await assert.rejects(topic.splits({ key: undefined }), /key is undefined/);
   assert.equal(requests.length, 0);
 });
+
+test("undefined and null are open ends", async (t) => {
+  const { topic, requests } = await start(t, page([fields(0)]), page([fields(0)]));
+
+  await topic.read().next();
+  await topic.read({ start: undefined, end: null }).next();
+
+  assert.deepEqual(requests[1].documents, requests[0].documents);
+});
+
+for (const offsets of [[], [0], [0, 1, 2]]) {
+  test(`one loop continues after next() in a read of ${offsets.length} records`, async (t) => {
+    const { topic } = await start(t, page(offsets.map((offset) => fields(offset))));
+    const records = topic.read({ end: "now" });
+
+    await records.next();
+
+    assert.deepEqual(await offsetsOf(records), offsets.slice(1));
+    await assert.rejects(offsetsOf(records), /one loop/);
+  });
+}
 
 test("a loop goes on after the next() of a follower, but not after a loop that was left", async (t) => {
   const api = await start(t, page([fields(0), fields(1), fields(2)], "b"));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Tidemark } from "tidemark";
+import { Tidemark, TopicRecord } from "tidemark";
 import { fields, page, refusal, start } from "./api.js";
 
 const SPACED = '{"price": 1.10, "tags": []}';
@@ -130,6 +130,32 @@ test("a write names each unknown option, and the nearest right one", async (t) =
   await assert.rejects(topic.writeAll([{ vaule: 1 }]), /A record has no field vaule\. Write value\./);
   await assert.rejects(topic.writeAll([{ city: "Oslo", timestamp: 1 }]), /wrap each value/);
   await assert.rejects(topic.write(undefined), /null for a tombstone/);
+});
+
+test("the JSON of a record has its time and its headers", () => {
+  const headers = [
+    ["trace", "a"],
+    ["trace", Uint8Array.of(255)],
+    ["empty", null],
+  ];
+  const record = TopicRecord.of({ ids: [2n ** 60n] }, { key: Uint8Array.of(254), headers, time: "2026-05-20" });
+
+  assert.equal(
+    JSON.stringify(record),
+    '{"topic":"test","partition":0,"offset":0,"time":"2026-05-20T00:00:00.000Z","key":"base64:/g==",' +
+      '"value":{"ids":[1152921504606846976]},"headers":[["trace","a"],["trace","base64:/w=="],["empty",null]]}',
+  );
+});
+
+test("await using closes a producer", async (t) => {
+  const api = await start(t);
+  {
+    await using producer = api.topic.producer({ lingerMs: 600_000 });
+    await producer.send("a", { time: Temporal.Instant.from("2026-05-20T00:00Z") });
+  }
+
+  assert.deepEqual(api.values(), ["a"]);
+  assert.equal(api.written()[0].timestamp, Date.parse("2026-05-20"));
 });
 
 test("what is no time or limit is refused", async (t) => {

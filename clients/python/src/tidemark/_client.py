@@ -32,7 +32,7 @@ Filters = Sequence[Mapping[str, Any]]
 
 _NO_CONDITION: Any = object()
 _COMMITTED = ("isolation_level", "read_committed")
-# The default of each option that selects records. None is refused, because a missing variable would select more.
+# The default of keys, searches and filters. None is refused, because a missing variable would select more records.
 _ALL: Any = type("All", (), {"__repr__": lambda _: "ALL"})()
 _DEFAULT_PARTITIONS = type("Default", (int,), {})(1)
 
@@ -166,8 +166,8 @@ class Topic:
 
     def read(
         self,
-        start: Time = _ALL,
-        end: Time = _ALL,
+        start: Time | None = None,
+        end: Time | None = None,
         *,
         cursor: str | bytes | None = None,
         search: str = _ALL,
@@ -188,6 +188,7 @@ class Topic:
     ) -> Records:
         """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
 
+        A `start` or `end` that is None is an open end.
         `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
         `where` has conditions as the command takes them, such as "city=Oslo and sum>100".
         `regex` works like `search`, in the syntax of RE2. `exclude` leaves out what `search` would find.
@@ -219,8 +220,8 @@ class Topic:
 
     def splits(
         self,
-        start: Time = _ALL,
-        end: Time = _ALL,
+        start: Time | None = None,
+        end: Time | None = None,
         *,
         search: str = _ALL,
         regex: str = _ALL,
@@ -243,8 +244,8 @@ class Topic:
 
     def stats(
         self,
-        start: Time = _ALL,
-        end: Time = _ALL,
+        start: Time | None = None,
+        end: Time | None = None,
         *,
         by: str | None = None,
         zone: str | None = None,
@@ -280,7 +281,7 @@ class Topic:
         """
         keys = self._keys(key, exact_key)
         local = local_range(start, end) if zone else {}
-        start, end = _ALL if "from" in local else start, _ALL if "to" in local else end
+        start, end = None if "from" in local else start, None if "to" in local else end
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed) | local
         query |= _text_options(regex, exclude, parse)
         query |= _end_and_order(end, False)
@@ -298,7 +299,7 @@ class Topic:
 
     def follow(
         self,
-        start: Time = _ALL,
+        start: Time | None = None,
         *,
         cursor: str | bytes | None = None,
         search: str = _ALL,
@@ -325,11 +326,11 @@ class Topic:
         """
         keys = self._keys(key, exact_key)
         token = "latest" if start == "latest" else None
-        query = _query(_ALL if token else start, search, keys, where, filters, decimal_mark, partition, read_committed)
+        query = _query(None if token else start, search, keys, where, filters, decimal_mark, partition, read_committed)
         query |= _text_options(regex, exclude, parse)
         first = Cursor(self.name, query, token, {}, True)
         if cursor:
-            first = parse_cursor(self.name, cursor, _fixed(query, start, _ALL))
+            first = parse_cursor(self.name, cursor, _fixed(query, start, None))
         pages = Pages(self._http, self._path, max_wait_ms, keep_trying)
         records = Records(pages, first, self._encoder.form, on_lost, True)
         records._fix_start()
@@ -386,7 +387,7 @@ class Topic:
 def _retention_ms(retention: str | timedelta) -> int:
     if isinstance(retention, timedelta):
         return retention // timedelta(milliseconds=1)
-    ms = -1 if retention == "forever" else duration_ms(str(retention))
+    ms = -1 if str(retention).lower() == "forever" else duration_ms(str(retention))
     if ms is None:
         raise ValueError(f"{retention!r} is not a retention. Give a time such as '30d', or 'forever'.")
     return ms
@@ -406,11 +407,11 @@ def _is_given(**option: Any) -> bool:
     return value is not _ALL
 
 
-def _end_and_order(end: Time, newest_first: bool) -> dict[str, Any]:
-    return ({"to": for_api(end)} if _is_given(end=end) else {}) | ({"order": "newest"} if newest_first else {})
+def _end_and_order(end: Time | None, newest_first: bool) -> dict[str, Any]:
+    return ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
 
 
-def _fixed(query: dict[str, Any], start: Time, end: Time) -> dict[str, Any]:
+def _fixed(query: dict[str, Any], start: Time | None, end: Time | None) -> dict[str, Any]:
     """Leaves out the times that count from now, and so differ in each run."""
     return {name: value for name, value in query.items() if not moves({"from": start, "to": end}.get(name))}
 
@@ -433,7 +434,7 @@ def _text_options(regex: str, exclude: str | Sequence[str], parse: str | Sequenc
 
 
 def _query(
-    start: Time,
+    start: Time | None,
     search: str,
     keys: dict[str, str | None],
     where: str,
@@ -450,7 +451,7 @@ def _query(
         raise ValueError("search is empty. To read without it, leave it out.")
     _is_given(read_committed=read_committed)
     query = {
-        "from": for_api(start) if _is_given(start=start) else None,
+        "from": None if start is None else for_api(start),
         "search": search if _is_given(search=search) else None,
         **keys,
         "where": None if where is _ALL else where,

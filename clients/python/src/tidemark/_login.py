@@ -69,7 +69,9 @@ def choose(
         return _token(token) if token else _NOBODY
     if parts.scheme != "https" and not re.fullmatch(_THIS_MACHINE, parts.hostname or ""):
         raise TidemarkError(f"Others could read a password on its way to {url}. Begin the URL with https://.")
-    return _password(user, password or os.environ.get("TIDEMARK_PASSWORD", "").rstrip("\r\n"))
+    # Editors add a byte order mark and line ends to the file that fills the variable.
+    saved = os.environ.get("TIDEMARK_PASSWORD", "").removeprefix("\ufeff").rstrip("\r\n")
+    return _password(user, password or saved)
 
 
 _NOBODY = Login(

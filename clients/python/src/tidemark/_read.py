@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import Any, Literal
 
 from ._condition import Witness
 from ._cursor import ENDED, Cursor, PageCursors
@@ -32,7 +32,8 @@ class Records(Iterator[TopicRecord]):
         self._can_resume = not pages.is_split and (start.is_backward or "to" not in start.query)
         self._left = limit
         self._is_ended = start.token == ENDED
-        self._is_over = False
+        self._outcome: Literal["exhausted", "failed"] | None = None
+        self._has_looped = False
         self._start = start
         self._page: Page = {"data": []}
         self._is_reported = True
@@ -69,8 +70,9 @@ class Records(Iterator[TopicRecord]):
         self._pages.cancellation.cancel()
 
     def __iter__(self) -> Iterator[TopicRecord]:  # noqa: PYI034
-        self._require_first_loop()
-        # Unlike this object, the iterator can be passed on after it has given records, as to islice.
+        self._check_new_loop(self._has_looped)
+        self._has_looped = True
+        # Unlike this object, the iterator can be passed on after its end, as to islice.
         return iter(self.__next__, None)
 
     def __next__(self) -> TopicRecord:
@@ -78,8 +80,8 @@ class Records(Iterator[TopicRecord]):
             while (record := self._take()) is None:
                 if not self._turn_page():
                     raise StopIteration
-        except BaseException:
-            self._end_loop()
+        except BaseException as end:
+            self._end_loop(isinstance(end, StopIteration))
             raise
         return record
 
@@ -92,13 +94,17 @@ class Records(Iterator[TopicRecord]):
     def __del__(self) -> None:
         self.close()
 
-    def _require_first_loop(self) -> None:
-        """A follower has no whole result, so its next loop may go on where one was left."""
-        if self._is_over or (self._witness.has_given_a_record and (self._is_ended or not self._follows)):
+    def _check_new_loop(self, has_looped: bool) -> None:
+        """A loop continues after the records that were taken. It must not pass for the loop over an empty read."""
+        if self._outcome == "exhausted":
+            misses_records = has_looped
+        else:
+            misses_records = self._outcome == "failed" or (self._is_ended and self._witness.has_given_a_record)
+        if misses_records:
             raise TidemarkError(_SECOND_LOOP)
 
-    def _end_loop(self) -> None:
-        self._is_over = True
+    def _end_loop(self, is_exhausted: bool) -> None:
+        self._outcome = self._outcome or ("exhausted" if is_exhausted else "failed")
         self.close()
 
     def _position(self) -> Cursor:

@@ -6,7 +6,7 @@ import json
 import re
 import threading
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import date, datetime, timedelta, timezone, tzinfo
+from datetime import datetime, timedelta, timezone, tzinfo
 from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -16,12 +16,12 @@ from ._log import warn
 from ._pages import Page, Pages, held_back_of
 from ._read import OnLost
 from ._splits import plan_tokens
+from ._times import local_text
 
 if TYPE_CHECKING:
     from decimal import Decimal
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
-_LOCAL_TIME = r"\d{4}-\d\d-\d\d([Tt ][\d:.]+)?"
 _LOSSES = {
     "lost": "were deleted before the read reached them",
     "too_large": "are too large, cannot be decoded, or have too long a name for a group",
@@ -262,8 +262,7 @@ def _empty_fields(groups: list[Group]) -> list[str]:
 
 def local_range(start: object, end: object) -> dict[str, str]:
     """Returns the ends that name no zone. The API reads them in the time zone of the query."""
-    texts = {name: str(time).strip() for name, time in (("from", start), ("to", end)) if isinstance(time, str | date)}
-    return {name: text for name, text in texts.items() if re.fullmatch(_LOCAL_TIME, text)}
+    return {name: text for name, time in (("from", start), ("to", end)) if (text := local_text(time))}
 
 
 def _zone_of(name: str) -> tzinfo:

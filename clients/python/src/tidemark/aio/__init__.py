@@ -178,6 +178,7 @@ class Records(AsyncIterator[TopicRecord]):
         self._beginning = _start(begin)
         self._turning: Future[bool] | None = None
         self._count = 0
+        self._has_looped = False
 
     async def ready(self) -> None:
         """Returns when the start is fixed."""
@@ -202,7 +203,8 @@ class Records(AsyncIterator[TopicRecord]):
 
     def __aiter__(self) -> AsyncIterator[TopicRecord]:  # noqa: PYI034
         if self._count:
-            self._beginning.result()._require_first_loop()
+            self._beginning.result()._check_new_loop(self._has_looped)
+        self._has_looped = True
         return _Loop(self)
 
     async def __anext__(self) -> TopicRecord:
@@ -218,9 +220,9 @@ class Records(AsyncIterator[TopicRecord]):
                 self._turning = None
                 if not has_page:
                     raise StopAsyncIteration
-        except Exception:
+        except Exception as end:
             self._turning = None
-            plain._end_loop()
+            plain._end_loop(isinstance(end, StopAsyncIteration))
             raise
         return record
 
@@ -236,7 +238,7 @@ class Records(AsyncIterator[TopicRecord]):
 
 
 class _Loop(AsyncIterator[TopicRecord]):
-    """Unlike the read itself, this can be passed on after it has given records."""
+    """Unlike the read itself, this can be passed on after its end."""
 
     def __init__(self, records: Records) -> None:
         self._records = records

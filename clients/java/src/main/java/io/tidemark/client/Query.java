@@ -46,35 +46,43 @@ public final class Query {
         return new Query();
     }
 
-    /** Sets the first time that is included. */
-    public Query start(Instant time) {
-        return withTime("from", Times.forApi(given(time, "start")), /* moves= */ false);
+    /** Sets the first time that is included. Null is an open end. */
+    public Query start(@Nullable Instant time) {
+        return time == null ? withoutTime("from") : withTime("from", Times.forApi(time), /* moves= */ false);
     }
 
     /**
-     * @param time such as "-1h", "now", "2026-05-20" (in UTC) or "2026-05-20 16:00+02:00". With "latest", {@code follow}
-     *     returns only the records that are appended after its call.
+     * @param time such as "-1h", "now", "2026-05" or "2026-05-20" (both in UTC), or "2026-05-20 16:00+02:00". With
+     *     "latest", {@code follow} returns only the records that are appended after its call. Null is an open end.
      */
-    public Query start(String time) {
-        return given(time, "start").equals("latest")
-                ? with(copy -> copy.startsAtLatest = true)
-                : withTime("from", time.strip());
+    public Query start(@Nullable String time) {
+        return "latest".equals(time) ? with(copy -> copy.startsAtLatest = true) : withTime("from", time);
     }
 
-    /** Sets the first time that is left out. */
-    public Query end(Instant time) {
-        return withTime("to", Times.forApi(given(time, "end")), /* moves= */ false);
+    /** Sets the first time that is left out. Null is an open end. */
+    public Query end(@Nullable Instant time) {
+        return time == null ? withoutTime("to") : withTime("to", Times.forApi(time), /* moves= */ false);
     }
 
-    public Query end(String time) {
-        return withTime("to", given(time, "end").strip());
+    public Query end(@Nullable String time) {
+        return withTime("to", time);
     }
 
     /** A time without a zone stays a text, because {@link #by} may yet give it one. */
-    private Query withTime(String field, String time) {
-        return Times.isLocal(time)
-                ? withTime(field, selection.textNode(time), /* moves= */ false)
-                : withTime(field, Times.forApi(Times.parse(time)), Times.moves(time));
+    private Query withTime(String field, @Nullable String time) {
+        if (time == null) {
+            return withoutTime(field);
+        }
+        return Times.localText(time.strip())
+                .map(local -> withTime(field, selection.textNode(local), /* moves= */ false))
+                .orElseGet(() -> withTime(field, Times.forApi(Times.parse(time)), Times.moves(time)));
+    }
+
+    private Query withoutTime(String field) {
+        return with(copy -> {
+            copy.selection.remove(field);
+            copy.moving.remove(field);
+        });
     }
 
     private Query withTime(String field, JsonNode time, boolean moves) {
@@ -344,7 +352,7 @@ public final class Query {
     Cursor firstCursor(String topic, boolean follows) {
         ObjectNode asked = selection.deepCopy();
         Stream.of("from", "to")
-                .filter(end -> Times.isLocal(asked.path(end).asText())
+                .filter(end -> Times.localText(asked.path(end).asText()).isPresent()
                         && !asked.path("stats").has("zone"))
                 .forEach(end ->
                         asked.set(end, Times.forApi(Times.parse(asked.path(end).asText()))));

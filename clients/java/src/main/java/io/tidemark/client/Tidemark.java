@@ -206,7 +206,8 @@ public final class Tidemark implements AutoCloseable {
                 throw new TidemarkException(
                         "Others could read a password on its way to " + base + ". Begin the URL with https://.");
             }
-            String saved = environment.getOrDefault("TIDEMARK_PASSWORD", "").replaceAll("[\\r\\n]+\\z", "");
+            // Editors add a byte order mark and line ends to the file that fills the variable.
+            String saved = environment.getOrDefault("TIDEMARK_PASSWORD", "").replaceAll("^\\uFEFF|[\\r\\n]+\\z", "");
             if (name.contains(":") || (password.isEmpty() && saved.isEmpty())) {
                 throw new TidemarkException(
                         "Give the name alone in TIDEMARK_USER, and the password in TIDEMARK_PASSWORD.");

@@ -20,7 +20,6 @@ final class Times {
     /** The API takes a smaller number for seconds, or for the digits of a date, and refuses it. */
     private static final long FIRST_CLEAR_MS = 300_000_000_000L;
 
-    private static final long YEAR_MS = 365 * 86_400_000L;
     private static final Map<String, Long> UNITS = Map.of(
             "ms|milliseconds?", 1L,
             "s|secs?|seconds?", 1000L,
@@ -28,21 +27,30 @@ final class Times {
             "h|hrs?|hours?", 3_600_000L,
             "d|days?", 86_400_000L,
             "w|weeks?", 604_800_000L,
-            "y|years?", YEAR_MS);
+            "y|years?", 365 * 86_400_000L);
 
     /** Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes. */
     private static final Pattern MONTHS_OR_MINUTES = Pattern.compile("(?:^|[^\\d hH]) *\\d+ *M(?![a-zA-Z])");
 
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9}) *([a-z]+) *");
-    private static final Pattern YEARS = Pattern.compile("(\\d{1,9}) *[yY]");
-    private static final Pattern AGO = Pattern.compile("(?i)-(.+)|(.+)ago");
+    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,11}) *([a-z]+) *");
+    private static final Pattern CALENDAR_AMOUNT =
+            Pattern.compile("(?i)(\\d{1,11}) *(?:y|years?|(months?))(?![a-z]) *");
+    private static final Pattern AGO = Pattern.compile("(?i)now|-(.+)|(.+)ago");
     private static final Pattern CALENDAR = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)"
-            + "(?:[t ](\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) ?(?:z|utc|([+-]\\d\\d)(?::?(\\d\\d))?))?");
+            + "(?:(?:[t ](\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) ?| )(?:z|utc|([+-]\\d\\d)(?::?(\\d\\d))?))?");
+
+    /** Other numbers of four digits are more likely an offset. */
+    private static final Pattern YEAR_OR_MONTH = Pattern.compile("^(19[7-9]\\d|20\\d\\d|\\d{4}-\\d\\d)(?= |$)");
 
     private Times() {}
 
+    /** Reads a duration or "forever". */
+    static Optional<Long> retentionMs(String text) {
+        return text.equalsIgnoreCase("forever") ? Optional.of(-1L) : durationMs(text);
+    }
+
     /** Reads a text such as 1h30m. */
-    static Optional<Long> durationMs(String typed) {
+    private static Optional<Long> durationMs(String typed) {
         String text = typed.toLowerCase(Locale.ROOT);
         if (!text.matches("(?:" + AMOUNT + "){1,8}")
                 || MONTHS_OR_MINUTES.matcher(typed).find()) {
@@ -62,36 +70,54 @@ final class Times {
 
     /** Refuses what could mean several times. */
     static Instant parse(String typed) {
-        String text = typed.strip().toLowerCase(Locale.ROOT);
-        Matcher ago = AGO.matcher(text.equals("now") ? "-0s" : typed.strip());
-        Optional<Instant> time =
-                ago.matches() ? before(Objects.requireNonNullElse(ago.group(1), ago.group(2))) : onCalendar(text);
+        return parse(typed, Instant.now());
+    }
+
+    static Instant parse(String typed, Instant now) {
+        String text = typed.strip();
+        Matcher ago = AGO.matcher(text);
+        Optional<Instant> time;
+        if (ago.matches()) {
+            time = before(now, Objects.requireNonNullElse(ago.group(1), Objects.toString(ago.group(2), "0s")));
+        } else if (text.matches("\\d{13}")) {
+            time = Optional.of(Instant.ofEpochMilli(Long.parseLong(text)));
+        } else {
+            time = onCalendar(withDay(text).toLowerCase(Locale.ROOT));
+        }
         return time.orElseThrow(() -> new IllegalArgumentException('"' + typed
                 + "\" is not a clear time. Give an Instant, or a text such as \"-1h\", \"now\", \"2026-05-20\" (in UTC)"
                 + " or \"2026-05-20 16:00+02:00\"."));
     }
 
-    /** Years follow the calendar, as in the commands. */
-    private static Optional<Instant> before(String amounts) {
-        long years = YEARS.matcher(amounts)
+    /** Months and years follow the calendar, as in the CLI. */
+    private static Optional<Instant> before(Instant now, String words) {
+        String amounts = words.replaceAll("(?i)\\b(an?|one) ", "1 ").replaceAll("(?i),|\\band ", " ");
+        long months = CALENDAR_AMOUNT
+                .matcher(amounts)
                 .results()
-                .mapToLong(amount -> Long.parseLong(amount.group(1)))
+                .mapToLong(amount -> Long.parseLong(amount.group(1)) * (amount.group(2) == null ? 12 : 1))
                 .sum();
-        long fromMs = OffsetDateTime.now(ZoneOffset.UTC)
-                .minusYears(Math.min(years, 1000))
+        long fromMs = now.atOffset(ZoneOffset.UTC)
+                .minusMonths(Math.min(months, 12_000))
                 .toInstant()
                 .toEpochMilli();
-        return durationMs(amounts).map(ms -> Instant.ofEpochMilli(Math.max(0, fromMs - (ms - years * YEAR_MS))));
+        return durationMs(CALENDAR_AMOUNT.matcher(amounts).replaceAll("0s"))
+                .map(ms -> ms >= fromMs ? Instant.EPOCH : Instant.ofEpochMilli(fromMs - ms));
     }
 
-    /** Returns whether a date or a time names no zone. */
-    static boolean isLocal(String typed) {
-        return typed.matches("\\d{4}-\\d\\d-\\d\\d([Tt ][\\d:.]+)?");
+    /** Returns the text of a date or a time that names no time zone. */
+    static Optional<String> localText(String typed) {
+        return Optional.of(withDay(typed)).filter(text -> text.matches("\\d{4}-\\d\\d-\\d\\d([Tt ][\\d:.]+)?"));
     }
 
     /** Returns whether a time counts from now, as "-1h" does. */
     static boolean moves(String typed) {
-        return !CALENDAR.matcher(typed.strip().toLowerCase(Locale.ROOT)).matches();
+        return AGO.matcher(typed.strip()).matches();
+    }
+
+    /** Replaces a year or a month by its first day. */
+    private static String withDay(String text) {
+        return YEAR_OR_MONTH.matcher(text).replaceFirst(start -> (start.group() + "-01-01").substring(0, 10));
     }
 
     private static Optional<Instant> onCalendar(String text) {

@@ -125,11 +125,9 @@ public final class Topic {
 
     /** @param retention a time such as "30d", or "forever" */
     public void create(int partitions, String retention) {
-        long ms = retention.equals("forever")
-                ? -1
-                : Times.durationMs(retention)
-                        .orElseThrow(() -> new IllegalArgumentException('"' + retention
-                                + "\" is not a retention. Give a time such as \"30d\", or \"forever\"."));
+        long ms = Times.retentionMs(retention)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        '"' + retention + "\" is not a retention. Give a time such as \"30d\", or \"forever\"."));
         create(partitions, Map.of("retention.ms", String.valueOf(ms)));
     }
 
