@@ -1,7 +1,7 @@
 /** Reads the binary form of a page, which takes a third of the time of its JSON. docs/openapi.yaml has the format. */
 
-import { textOrBytes, textsIn, toBase64 } from "./encoding.js";
-import type { Fields } from "./records.js";
+import { textOrBytes, textsIn, toBase64 } from "./encoding.ts";
+import type { Fields } from "./records.ts";
 
 const TOO_LARGE = 4;
 const SCHEMA_HEADERS = ["__key_schema_id", "__value_schema_id"];

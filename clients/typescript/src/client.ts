@@ -1,22 +1,22 @@
-import { ConditionalWriter } from "./conditional-write.js";
-import { type Cursor, parseCursor } from "./cursor.js";
-import { type Encoding, recordOf } from "./encoder.js";
-import { toBase64 } from "./encoding.js";
-import { TidemarkError } from "./errors.js";
-import { exchangeFor } from "./exchange.js";
-import { Http, isDenied, segment } from "./http.js";
-import { checkedUrl, chooseLogin, type ConnectOptions, variable } from "./login.js";
-import { checkedOptions } from "./options.js";
-import { Pages, type PageSettings } from "./pages.js";
-import { Producer } from "./producer.js";
-import { Queue } from "./queue.js";
-import { Reader, type ReaderOptions, type Records } from "./read.js";
-import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
-import { compareSettings } from "./settings.js";
-import { findSplits, parseSplit, type Splits } from "./splits.js";
-import { type Question, type Stats, StatsRead } from "./stats.js";
-import { forApi, localText, moves, retentionMs, type Time, timeMs } from "./times.js";
-import { type Many, Writer } from "./write.js";
+import { ConditionalWriter } from "./conditional-write.ts";
+import { type Cursor, parseCursor } from "./cursor.ts";
+import { type Encoding, recordOf } from "./encoder.ts";
+import { toBase64 } from "./encoding.ts";
+import { TidemarkError } from "./errors.ts";
+import { exchangeFor } from "./exchange.ts";
+import { Http, isDenied, segment } from "./http.ts";
+import { checkedUrl, chooseLogin, type ConnectOptions, variable } from "./login.ts";
+import { checkedOptions } from "./options.ts";
+import { Pages, type PageSettings } from "./pages.ts";
+import { Producer } from "./producer.ts";
+import { Queue } from "./queue.ts";
+import { Reader, type ReaderOptions, type Records } from "./read.ts";
+import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.ts";
+import { compareSettings } from "./settings.ts";
+import { findSplits, parseSplit, type Splits } from "./splits.ts";
+import { type Question, type Stats, StatsRead } from "./stats.ts";
+import { forApi, localText, moves, retentionMs, type Time, timeMs } from "./times.ts";
+import { type Many, Writer } from "./write.ts";
 
 export interface TopicOptions {
   /** Fixes the type of all values that are written and read. */

@@ -1,8 +1,8 @@
 /** Turns `unlessChanged` into the condition of a request. */
 
-import { type Cursor, KEYS } from "./cursor.js";
-import { toBase64 } from "./encoding.js";
-import type { Page } from "./pages.js";
+import { type Cursor, KEYS } from "./cursor.ts";
+import { toBase64 } from "./encoding.ts";
+import type { Page } from "./pages.ts";
 
 /** What the records of a write name. Keys are in base64. Undefined stands for a record without a key, or a partition. */
 export interface Target {

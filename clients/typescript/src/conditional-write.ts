@@ -1,12 +1,12 @@
 /** Writes records on a condition: in one request, so that all are stored, or none. */
 
-import { basisOf, type Condition } from "./condition.js";
-import { asSent, copyOf, type Encoding, type Entry, entryOf } from "./encoder.js";
-import { parseExactly, randomText, toJson } from "./encoding.js";
-import { TidemarkError } from "./errors.js";
-import type { Http } from "./http.js";
-import { type NewRecord, TopicRecord } from "./records.js";
-import { type Many, type Report, requireMany, WriteError, Writer } from "./write.js";
+import { basisOf, type Condition } from "./condition.ts";
+import { asSent, copyOf, type Encoding, type Entry, entryOf } from "./encoder.ts";
+import { parseExactly, randomText, toJson } from "./encoding.ts";
+import { TidemarkError } from "./errors.ts";
+import type { Http } from "./http.ts";
+import { type NewRecord, TopicRecord } from "./records.ts";
+import { type Many, type Report, requireMany, WriteError, Writer } from "./write.ts";
 
 const MAX_RECORDS = 1000;
 const CONFLICT = 41200;

@@ -1,7 +1,7 @@
 /** How far a read has come. The text of a cursor is the same in the clients of all languages. */
 
-import { fromBase64, fromJson, isSame, textOrBytes, toBase64, toJson } from "./encoding.js";
-import { TidemarkError } from "./errors.js";
+import { fromBase64, fromJson, isSame, textOrBytes, toBase64, toJson } from "./encoding.ts";
+import { TidemarkError } from "./errors.ts";
 
 export type Query = Record<string, unknown>;
 

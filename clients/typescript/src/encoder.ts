@@ -1,7 +1,7 @@
 /** Turns what a program gives into the lines of a request. */
 
-import { fromBase64, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.js";
-import { nearestName } from "./options.js";
+import { fromBase64, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.ts";
+import { nearestName } from "./options.ts";
 import {
   encodedHeaders,
   type Fields,
@@ -11,8 +11,8 @@ import {
   TEXT_HEADER,
   TopicRecord,
   toStored,
-} from "./records.js";
-import { forApi, type Time } from "./times.js";
+} from "./records.ts";
+import { forApi, type Time } from "./times.ts";
 
 /** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
 const RECORD_FRAME_BYTES = 24;

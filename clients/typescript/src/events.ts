@@ -1,11 +1,11 @@
 /** Turns a handler of single records into the function of a subscription or a queue. */
 
-import { fromBase64, fromJson, textOrBytes, toBase64 } from "./encoding.js";
-import { Reject, TidemarkError } from "./errors.js";
-import { call, checkHandler, type Handler, report } from "./handlers.js";
-import { checkedOptions } from "./options.js";
-import { checkedForm, type Fields, type Form, TopicRecord } from "./records.js";
-import { pauseIn, throwForError } from "./results.js";
+import { fromBase64, fromJson, textOrBytes, toBase64 } from "./encoding.ts";
+import { Reject, TidemarkError } from "./errors.ts";
+import { call, checkHandler, type Handler, report } from "./handlers.ts";
+import { checkedOptions } from "./options.ts";
+import { checkedForm, type Fields, type Form, TopicRecord } from "./records.ts";
+import { pauseIn, throwForError } from "./results.ts";
 
 interface EventRecord {
   topic: string;

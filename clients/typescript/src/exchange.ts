@@ -1,7 +1,7 @@
 /** Sends one request once, and follows no redirect. */
 
 import type * as Https from "node:https";
-import { THIS_MACHINE, variable } from "./login.js";
+import { THIS_MACHINE, variable } from "./login.ts";
 
 export interface Outgoing {
   method: string;

@@ -1,8 +1,8 @@
 /** Calls the handlers of programs. A record counts as handled only when the handler's work has run. */
 
-import { kindOf } from "./encoding.js";
-import { messageOf, warn } from "./errors.js";
-import type { TopicRecord } from "./records.js";
+import { kindOf } from "./encoding.ts";
+import { messageOf, warn } from "./errors.ts";
+import type { TopicRecord } from "./records.ts";
 
 export type Handler<V> = (record: TopicRecord<V>) => unknown;
 

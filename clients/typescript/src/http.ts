@@ -1,9 +1,9 @@
 /** Sends requests, repeats those that may be repeated, and explains the answers that are errors. */
 
-import { fromJson, toJson } from "./encoding.js";
-import { messageOf, TidemarkError } from "./errors.js";
-import type { Answer, Exchange } from "./exchange.js";
-import type { Login } from "./login.js";
+import { fromJson, toJson } from "./encoding.ts";
+import { messageOf, TidemarkError } from "./errors.ts";
+import type { Answer, Exchange } from "./exchange.ts";
+import type { Login } from "./login.ts";
 
 export const OUTAGE_PAUSE_MS = 2000;
 

@@ -1,6 +1,6 @@
 /** A client for Tidemark, the log and queue that needs no servers. Begin with `Tidemark`. */
 
-export { Tidemark, Topic } from "./client.js";
+export { Tidemark, Topic } from "./client.ts";
 export type {
   CreateOptions,
   FollowOptions,
@@ -9,18 +9,18 @@ export type {
   StatsOptions,
   TopicOptions,
   WriteOptions,
-} from "./client.js";
-export { Conflict } from "./conditional-write.js";
-export { RecordsLost, Reject, TidemarkError } from "./errors.js";
-export { onRecords } from "./events.js";
-export type { ConnectOptions } from "./login.js";
-export { Producer } from "./producer.js";
-export { Queue } from "./queue.js";
-export type { Records } from "./read.js";
-export { TopicRecord } from "./records.js";
-export type { Form, NewRecord, Position, RecordOptions } from "./records.js";
-export type { Splits } from "./splits.js";
-export type { Group, Numbers, Stats } from "./stats.js";
-export type { Time } from "./times.js";
-export type { WorkOptions } from "./worker.js";
-export { IdempotencyKeyReused, WriteError } from "./write.js";
+} from "./client.ts";
+export { Conflict } from "./conditional-write.ts";
+export { RecordsLost, Reject, TidemarkError } from "./errors.ts";
+export { onRecords } from "./events.ts";
+export type { ConnectOptions } from "./login.ts";
+export { Producer } from "./producer.ts";
+export { Queue } from "./queue.ts";
+export type { Records } from "./read.ts";
+export { TopicRecord } from "./records.ts";
+export type { Form, NewRecord, Position, RecordOptions } from "./records.ts";
+export type { Splits } from "./splits.ts";
+export type { Group, Numbers, Stats } from "./stats.ts";
+export type { Time } from "./times.ts";
+export type { WorkOptions } from "./worker.ts";
+export { IdempotencyKeyReused, WriteError } from "./write.ts";

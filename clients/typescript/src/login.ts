@@ -1,7 +1,7 @@
 /** Where the API is, and who calls it. The rules are those of the commands. */
 
-import { toBase64 } from "./encoding.js";
-import { TidemarkError } from "./errors.js";
+import { toBase64 } from "./encoding.ts";
+import { TidemarkError } from "./errors.ts";
 
 /** A value, or a function that gives the current one for each request. */
 type Renewable<T> = T | (() => T | Promise<T>);

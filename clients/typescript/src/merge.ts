@@ -1,7 +1,7 @@
 /** Merges the rows of the pages of `stats`, in any order. */
 
-import { add, compare } from "./decimal.js";
-import { TidemarkError } from "./errors.js";
+import { add, compare } from "./decimal.ts";
+import { TidemarkError } from "./errors.ts";
 
 /** The timestamp, the partition, the offset, and the value as JSON. */
 type Last = [number, number, number, string];

@@ -1,6 +1,6 @@
 /** Checks the options of a call. In JavaScript, no compiler has done that. */
 
-import { kindOf } from "./encoding.js";
+import { kindOf } from "./encoding.ts";
 
 /** Returns the options that are not null. Refuses an unknown one, because to ignore it could give other records. */
 export function checkedOptions<T extends object>(

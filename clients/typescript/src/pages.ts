@@ -1,11 +1,11 @@
 /** Fetches the pages of a read. */
 
-import { parseBinaryPage } from "./binary-page.js";
-import type { Progress, Query } from "./cursor.js";
-import { toJson } from "./encoding.js";
-import { messageOf, warn } from "./errors.js";
-import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.js";
-import { type Fields, FORMATS } from "./records.js";
+import { parseBinaryPage } from "./binary-page.ts";
+import type { Progress, Query } from "./cursor.ts";
+import { toJson } from "./encoding.ts";
+import { messageOf, warn } from "./errors.ts";
+import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.ts";
+import { type Fields, FORMATS } from "./records.ts";
 
 export interface Page extends Progress {
   kind?: string;

@@ -2,11 +2,11 @@
 
 /// <reference lib="esnext.disposable" preserve="true" />
 
-import { type Encoding, type Entry, entryOf, recordOf, sizeOf } from "./encoder.js";
-import { messageOf, TidemarkError, warn } from "./errors.js";
-import { sleep } from "./http.js";
-import type { NewRecord, TopicRecord } from "./records.js";
-import { BATCH_BYTES, MAX_RECORDS, type Writer } from "./write.js";
+import { type Encoding, type Entry, entryOf, recordOf, sizeOf } from "./encoder.ts";
+import { messageOf, TidemarkError, warn } from "./errors.ts";
+import { sleep } from "./http.ts";
+import type { NewRecord, TopicRecord } from "./records.ts";
+import { BATCH_BYTES, MAX_RECORDS, type Writer } from "./write.ts";
 
 const BUFFER_BYTES = 8 << 20;
 /** What a record needs in the buffer beside its content. */

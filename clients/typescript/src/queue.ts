@@ -1,13 +1,13 @@
 /** The queue of a group: its creation, and the start and stop of its worker. */
 
-import { textOrBytes } from "./encoding.js";
-import { TidemarkError, warnOnce } from "./errors.js";
-import { checkHandler, type Handler } from "./handlers.js";
-import { type Http, segment } from "./http.js";
-import { checkedOptions } from "./options.js";
-import type { Form } from "./records.js";
-import { stoppingOnSignals } from "./signals.js";
-import { Worker, type WorkOptions } from "./worker.js";
+import { textOrBytes } from "./encoding.ts";
+import { TidemarkError, warnOnce } from "./errors.ts";
+import { checkHandler, type Handler } from "./handlers.ts";
+import { type Http, segment } from "./http.ts";
+import { checkedOptions } from "./options.ts";
+import type { Form } from "./records.ts";
+import { stoppingOnSignals } from "./signals.ts";
+import { Worker, type WorkOptions } from "./worker.ts";
 
 interface Address {
   http: Http;

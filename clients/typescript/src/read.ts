@@ -1,12 +1,12 @@
 /** Reads time ranges page by page, and follows a topic. */
 
-import { Witness, witnesses } from "./condition.js";
-import { type Cursor, ENDED, NO_CURSOR, PageCursors, type Query, textOf, unseenFrom, unseenTo } from "./cursor.js";
-import { toJson } from "./encoding.js";
-import { RecordsLost, TidemarkError, warnOnce } from "./errors.js";
-import { sleep } from "./http.js";
-import { heldBackOf, type Page, type Pages } from "./pages.js";
-import { type Form, TopicRecord } from "./records.js";
+import { Witness, witnesses } from "./condition.ts";
+import { type Cursor, ENDED, NO_CURSOR, PageCursors, type Query, textOf, unseenFrom, unseenTo } from "./cursor.ts";
+import { toJson } from "./encoding.ts";
+import { RecordsLost, TidemarkError, warnOnce } from "./errors.ts";
+import { sleep } from "./http.ts";
+import { heldBackOf, type Page, type Pages } from "./pages.ts";
+import { type Form, TopicRecord } from "./records.ts";
 
 const PAUSE_MS = 1000;
 const SECOND_LOOP =

@@ -1,6 +1,6 @@
 /** Records, and how their keys and values become bytes and come back. */
 
-import { NO_CURSOR, type PageCursors, textOf } from "./cursor.js";
+import { NO_CURSOR, type PageCursors, textOf } from "./cursor.ts";
 import {
   fromBase64,
   fromJson,
@@ -12,10 +12,10 @@ import {
   toJson,
   utf8,
   withDigits,
-} from "./encoding.js";
-import { TidemarkError } from "./errors.js";
-import { checkedOptions } from "./options.js";
-import { type Time, timeMs } from "./times.js";
+} from "./encoding.ts";
+import { TidemarkError } from "./errors.ts";
+import { checkedOptions } from "./options.ts";
+import { type Time, timeMs } from "./times.ts";
 
 /** Fixes the type of values. */
 export type Form = "auto" | "json" | "text" | "bytes";

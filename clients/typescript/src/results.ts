@@ -1,8 +1,8 @@
 /** Reads a handler's result that looks like an answer of HTTP. A result can be any object. */
 
-import { fromJson, isSame } from "./encoding.js";
-import { TidemarkError } from "./errors.js";
-import type { TopicRecord } from "./records.js";
+import { fromJson, isSame } from "./encoding.ts";
+import { TidemarkError } from "./errors.ts";
+import type { TopicRecord } from "./records.ts";
 
 type HeaderList = Record<string, unknown> | Iterable<[string, unknown]>;
 

@@ -1,7 +1,7 @@
 /** Compares the settings that `create` was given with those of the topic that exists. */
 
-import { TidemarkError, warn } from "./errors.js";
-import { type Http, isDenied, segment } from "./http.js";
+import { TidemarkError, warn } from "./errors.ts";
+import { type Http, isDenied, segment } from "./http.ts";
 
 interface Config {
   name: string;

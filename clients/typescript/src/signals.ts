@@ -1,6 +1,6 @@
 /** Lets Ctrl-C and SIGTERM stop the workers of this process, so that their running handlers can end. */
 
-import { flushAll } from "./producer.js";
+import { flushAll } from "./producer.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 /** The time for what a program does after `work`, such as closing a producer. */

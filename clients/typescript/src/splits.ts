@@ -1,8 +1,8 @@
 /** Cuts a read into parts that can be read side by side. The text of a split is the same in the clients of all languages. */
 
-import { type Cursor, decode, encode, KEYS, type Query } from "./cursor.js";
-import { TidemarkError } from "./errors.js";
-import { heldBackOf, type Page, type Pages } from "./pages.js";
+import { type Cursor, decode, encode, KEYS, type Query } from "./cursor.ts";
+import { TidemarkError } from "./errors.ts";
+import { heldBackOf, type Page, type Pages } from "./pages.ts";
 
 const SMALLEST_BYTES = 8 << 20;
 const LARGEST_BYTES = 64 << 20;

@@ -1,13 +1,13 @@
 /** Reads the pages of a stats query, and turns their rows into groups. */
 
-import type { Query } from "./cursor.js";
-import { divide } from "./decimal.js";
-import { fromJson, isJson, toJson } from "./encoding.js";
-import { RecordsLost, warn } from "./errors.js";
-import { type Cells, type Kind, type MergedGroup, percentilesOf, RowMerge } from "./merge.js";
-import { heldBackOf, type Page, type Pages, type PageSettings } from "./pages.js";
-import type { ReaderOptions } from "./read.js";
-import { planTokens } from "./splits.js";
+import type { Query } from "./cursor.ts";
+import { divide } from "./decimal.ts";
+import { fromJson, isJson, toJson } from "./encoding.ts";
+import { RecordsLost, warn } from "./errors.ts";
+import { type Cells, type Kind, type MergedGroup, percentilesOf, RowMerge } from "./merge.ts";
+import { heldBackOf, type Page, type Pages, type PageSettings } from "./pages.ts";
+import type { ReaderOptions } from "./read.ts";
+import { planTokens } from "./splits.ts";
 
 /** Fields are named as in conditions. */
 export interface Question {

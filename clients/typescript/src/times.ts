@@ -1,6 +1,6 @@
 /** Times and durations as people write them. Inside the client, both are milliseconds. */
 
-import { kindOf } from "./encoding.js";
+import { kindOf } from "./encoding.ts";
 
 /**
  * A Date, a Temporal.Instant or ZonedDateTime, milliseconds since 1970, or a text such as "-1h", "now", "2026-05" or

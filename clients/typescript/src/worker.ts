@@ -1,10 +1,10 @@
 /** Works on a queue: receives what free handlers can begin, renews the locks, and acknowledges. */
 
-import { Reject, type TidemarkError, warn, warnOnce } from "./errors.js";
-import { call, type Handler, report } from "./handlers.js";
-import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.js";
-import { type Fields, type Form, FORMATS, TopicRecord } from "./records.js";
-import { throwForError } from "./results.js";
+import { Reject, type TidemarkError, warn, warnOnce } from "./errors.ts";
+import { call, type Handler, report } from "./handlers.ts";
+import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.ts";
+import { type Fields, type Form, FORMATS, TopicRecord } from "./records.ts";
+import { throwForError } from "./results.ts";
 
 /** The limits of one request. */
 const MAX_RECORDS = 500;

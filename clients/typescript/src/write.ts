@@ -1,10 +1,10 @@
 /** Writes records: in requests that each have an idempotency key, and one request at a time, so that keys keep order. */
 
-import { asSent, copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.js";
-import { randomText } from "./encoding.js";
-import { messageOf, TidemarkError, warn } from "./errors.js";
-import { type Http, pauseMs, sleep } from "./http.js";
-import { type NewRecord, type Position, TopicRecord } from "./records.js";
+import { asSent, copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.ts";
+import { randomText } from "./encoding.ts";
+import { messageOf, TidemarkError, warn } from "./errors.ts";
+import { type Http, pauseMs, sleep } from "./http.ts";
+import { type NewRecord, type Position, TopicRecord } from "./records.ts";
 
 export const MAX_RECORDS = 5000;
 /** Kafka's default for a batch. A topic that allows less makes the requests smaller. */

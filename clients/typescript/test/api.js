@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
-import { Tidemark } from "tidemark";
+import { Tidemark } from "../src/index.ts";
 
 Object.keys(process.env)
   .filter((name) => name.startsWith("TIDEMARK_"))
@@ -56,7 +56,11 @@ export async function start(t, ...answers) {
     keys: () => requests.map(({ headers }) => headers["idempotency-key"]),
     /** Starts a module in a process of its own. */
     program(code) {
-      const options = { env: { ...process.env, TIDEMARK_URL: url }, stdio: ["ignore", "pipe", "inherit"] };
+      const options = {
+        cwd: new URL("..", import.meta.url),
+        env: { ...process.env, TIDEMARK_URL: url },
+        stdio: ["ignore", "pipe", "inherit"],
+      };
       const child = spawn(process.execPath, ["--input-type=module", "-e", code], options);
       t.after(() => child.kill("SIGKILL"));
       return { child, ended: Promise.all([text(child.stdout), once(child, "exit")]).then((both) => both.flat()) };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Conflict, TopicRecord, WriteError } from "tidemark";
+import { Conflict, TopicRecord, WriteError } from "../src/index.ts";
 import { fields, page, refusal, start } from "./api.js";
 
 const STORED = { successes: [{ id: "0", partition_id: 1, offset: 9 }], failures: [] };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { onRecords, TopicRecord } from "tidemark";
+import { onRecords, TopicRecord } from "../src/index.ts";
 
 const pause = { statusCode: 503, headers: { "Retry-After": "30" } };
 const event = (value) => TopicRecord.event(...[0, 1, 2].map((offset) => TopicRecord.of(value, { offset })));

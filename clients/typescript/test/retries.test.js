@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Tidemark } from "tidemark";
+import { Tidemark } from "../src/index.ts";
 import { refusal, start } from "./api.js";
 
 const twice = (error_code, error_name) => Array(2).fill({ error_code, error_name });
@@ -76,7 +76,7 @@ test("a connection is not used again after the process was frozen", async (t) =>
   const api = await start(t);
 
   await api.program(`
-    import { Tidemark } from "tidemark";
+    import { Tidemark } from "./src/index.ts";
     const topic = new Tidemark().topic("t");
     await topic.write("before");
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -139,7 +139,7 @@ test("a producer whose failure no call has thrown fails the process", async (t) 
   ]) {
     const api = await start(t, refusal(404, { error_code: 40403 }));
 
-    const { ended } = api.program(`import { Tidemark } from "tidemark";
+    const { ended } = api.program(`import { Tidemark } from "./src/index.ts";
       const producer = new Tidemark().topic("t").producer();
       await producer.send("a"); ${end}`);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Tidemark, TopicRecord } from "tidemark";
+import { Tidemark, TopicRecord } from "../src/index.ts";
 import { fields, page, refusal, start } from "./api.js";
 
 const SPACED = '{"price": 1.10, "tags": []}';

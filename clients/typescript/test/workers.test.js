@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { onRecords, Reject, TopicRecord } from "tidemark";
+import { onRecords, Reject, TopicRecord } from "../src/index.ts";
 import { deliveries, fields, start } from "./api.js";
 
 const event = TopicRecord.event(TopicRecord.of("", { topic: "t", offset: 7, deliveryCount: 1 }));
@@ -79,7 +79,7 @@ for (const [name, beside, end] of [
     const api = await start(t);
     const { child, ended } = api.program(`
       import http from "node:http";
-      import { Tidemark } from "tidemark";
+      import { Tidemark } from "./src/index.ts";
       ${beside}
       await new Tidemark().topic("t").queue("q").work(String, { maxWaitMs: 20_000 });
       console.log("cleaned up");`);
@@ -94,7 +94,7 @@ for (const [name, beside, end] of [
 test("after SIGTERM, what handlers have given to a producer is stored", patience, async (t) => {
   const api = await start(t, deliveries(fields(0)));
   const { child, ended } = api.program(`
-    import { Tidemark } from "tidemark";
+    import { Tidemark } from "./src/index.ts";
     const topic = new Tidemark().topic("t");
     const producer = topic.producer({ lingerMs: 600_000 });
     await topic.queue("q").work((record) => producer.send(record), { maxWaitMs: 20_000 });`);
