@@ -30,8 +30,9 @@ import java.util.TreeSet;
  * <p>The map {@code queues} has the topic ids as keys. A value is the queue id and the start, with 8 bytes each, a byte
  * that is 1 if the queue is ready, and the name of the topic.
  *
- * <p>{@link Group#firstQueues} is an entry of the map {@code configs}, with commas between the digests. Release 0.12.0
- * keeps a config that it does not know when it rewrites the item, but would drop an unknown attribute.
+ * <p>If the group {@linkplain Group#separatesDeadLetters separates dead letters}, the map {@code configs} has an entry
+ * with the {@link Group#firstQueues}, between commas. It is no attribute of its own, because release 0.12.0 keeps a
+ * config that it does not know when it rewrites the item, but would drop an unknown attribute.
  *
  * @param revision counts the writes of the item; 0 if it does not exist. The item is never deleted, so a revision does
  *     not come back, and a write that arrives late cannot undo a later one.
@@ -81,7 +82,7 @@ public record GroupItem(Group group, long revision) {
         Map<String, ItemValue> queues = group.queues().values().stream()
                 .collect(toMap(queue -> queue.topicId().toString(), GroupItem::pack));
         Map<String, String> configs = new HashMap<>(group.config().overrides());
-        if (!group.firstQueues().isEmpty()) {
+        if (group.separatesDeadLetters()) {
             configs.put(FIRST_QUEUES, String.join(",", new TreeSet<>(group.firstQueues())));
         }
         return new ItemBuilder()
@@ -106,14 +107,16 @@ public record GroupItem(Group group, long revision) {
         AttributeReader attributes = ItemFormatVersion.read("group " + key.sortKey(), item);
         Map<String, String> configs = TopicItem.decodeTexts(attributes, CONFIGS);
         String digests = configs.remove(FIRST_QUEUES);
-        Set<String> firstQueues = digests == null ? Set.of() : Set.copyOf(List.of(digests.split(",", -1)));
+        boolean separatesDeadLetters = digests != null;
+        Set<String> firstQueues =
+                digests == null || digests.isEmpty() ? Set.of() : Set.copyOf(List.of(digests.split(",", -1)));
         GroupConfig config = GroupConfig.ofStored(configs)
                 .orElseThrow(refusal -> attributes.damaged(CONFIGS.attribute(), "a map of valid configs"));
         try {
             Map<TopicId, QueueEntry> queues = attributes.map(QUEUES).entrySet().stream()
                     .map(entry -> unpack(attributes, TopicId.parse(entry.getKey()), entry.getValue()))
                     .collect(toMap(QueueEntry::topicId, queue -> queue));
-            Group group = new Group(new GroupId(key.sortKey()), config, queues, firstQueues);
+            Group group = new Group(new GroupId(key.sortKey()), config, queues, separatesDeadLetters, firstQueues);
             return new GroupItem(group, attributes.number(REVISION));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());

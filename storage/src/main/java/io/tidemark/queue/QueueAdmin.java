@@ -114,18 +114,20 @@ public final class QueueAdmin {
     }
 
     /**
-     * Creates a queue. If it exists, changes nothing. So each worker may call this when it starts. As in Kafka, its dead
-     * letters go to the topic of its group, unless {@link #createSeparate} has reserved that for other queues.
+     * Creates a queue. If it exists, changes nothing. So each worker may call this when it starts. As in Kafka, its
+     * dead letters go to the topic of its group, unless {@link #createSeparate} has created a queue of that group.
      *
      * @param start as in {@link QueueEntry#start}; empty for the group's {@code share.auto.offset.reset}
      * @param defaults configs that the group gets together with the queue, unless it has set them
      */
     public ResultOrError<Created> create(QueueName name, Optional<Long> start, List<TopicConfigChange> defaults) {
-        return create(name, start, defaults, (_, after) -> ResultOrError.of(after));
+        return create(name, start, defaults, (before, after) -> ResultOrError.of(
+                after.separatesDeadLetters() ? withFirstQueuesChosen(before, after) : after));
     }
 
     /**
      * Works like {@link #create}, but a queue that is not the first of its group gets a dead-letter topic of its own.
+     * From then on, that also holds for the queues that {@link #create} adds to the group.
      *
      * @param checkWrite sees that topic before the queue is stored. If it fails, the creation fails.
      */
@@ -135,7 +137,10 @@ public final class QueueAdmin {
             List<TopicConfigChange> defaults,
             Function<TopicName, ResultOrError<?>> checkWrite) {
         return create(name, start, defaults, (before, after) -> {
-            Group separate = separated(before, after);
+            if (after.isDeadLetterTopic(name.topic())) {
+                return ResultOrError.of(after);
+            }
+            Group separate = withFirstQueuesChosen(before, after.withSeparateDeadLetters());
             Optional<TopicName> letters = separate.deadLetterTopicOf(name.topic());
             if (letters.isEmpty() || letters.equals(separate.config().deadLetterTopic())) {
                 return ResultOrError.of(separate);
@@ -188,7 +193,7 @@ public final class QueueAdmin {
                     boolean turnsOn = before.config().deadLetterTopic().isEmpty()
                             && config.deadLetterTopic().isPresent();
                     Group after = before.withConfig(config);
-                    return turnsOn ? separated(before, after) : after;
+                    return turnsOn ? withFirstQueuesChosen(before, after) : after;
                 }));
     }
 
@@ -196,7 +201,7 @@ public final class QueueAdmin {
      * If the changed group has queues on several topics, reserves its dead-letter topic for the queues that have used it
      * so far. If it had none, one of the earlier queues gets it.
      */
-    private Group separated(Group before, Group after) {
+    private Group withFirstQueuesChosen(Group before, Group after) {
         if (!after.firstQueues().isEmpty() || after.queues().size() < 2) {
             return after;
         }

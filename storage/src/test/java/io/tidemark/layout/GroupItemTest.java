@@ -41,6 +41,7 @@ final class GroupItemTest {
                         new QueueEntry(FIRST, new TopicName("orders"), 0x0102030405060708L, QueueEntry.EARLIEST, true),
                         SECOND,
                         new QueueEntry(SECOND, new TopicName("a.b"), -9, 1_700_000_000_789L, false)),
+                /* separatesDeadLetters= */ false,
                 Set.of());
         GroupItem item = new GroupItem(group, 7);
 
@@ -64,6 +65,18 @@ final class GroupItemTest {
         assertThat(decoded.group().deadLetterTopicOf(new TopicName("orders"))).contains(new TopicName("dlq.billing"));
         assertThat(decoded.group().deadLetterTopicOf(new TopicName("a.b")))
                 .contains(new TopicName("dlq.billing.a.b-9523f56a"));
+    }
+
+    @Test
+    void groupThatSeparatesDeadLettersButHasNoFurtherQueueYetStoresAnEmptyList() {
+        Item item = golden.with(
+                "configs", new ItemValue.Dictionary(Map.of("tidemark.internal.first.queues", ItemValue.of(""))));
+
+        GroupItem decoded = GroupItem.decode(golden.key(), item);
+
+        assertThat(decoded.encode()).isEqualTo(item);
+        assertThat(decoded.group().separatesDeadLetters()).isTrue();
+        assertThat(decoded.group().firstQueues()).isEmpty();
     }
 
     @Test

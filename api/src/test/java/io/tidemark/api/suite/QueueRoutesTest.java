@@ -171,6 +171,30 @@ abstract class QueueRoutesTest {
     }
 
     @Test
+    void shareConsumerOnAFurtherTopicDoesNotShareTheDeadLettersOfAQueueFromHttp() {
+        QueueClient refunds = onNewTopic("refunds");
+        ok(queue.send("PUT", "", "{}"));
+
+        createAsShareConsumer("refunds");
+
+        assertThat(deadLetterTopic(queue)).isEqualTo("dlq.billing");
+        assertThat(deadLetterTopic(refunds)).startsWith("dlq.billing.refunds-");
+    }
+
+    @Test
+    void queueOnTheDeadLetterTopicLeavesAGroupOfShareConsumersAsInKafka() {
+        onNewTopic("large");
+        onNewTopic("small");
+        onNewTopic("dlq.billing");
+        createAsShareConsumer("large", "small");
+        ok(new QueueClient(api, "dlq.billing", "billing").send("PUT", "", "{}"));
+
+        createAsShareConsumer("orders");
+
+        assertThat(deadLetterTopic(queue)).isEqualTo("dlq.billing");
+    }
+
+    @Test
     void deadLettersThatAreTurnedOnLaterAreSeparateToo() {
         QueueClient refunds = onNewTopic("refunds");
         for (String topic : List.of("refunds", "orders")) {

@@ -15,11 +15,18 @@ import java.util.stream.Collectors;
 /**
  * The configs and the queues of a group. Nobody creates a group: each id has one, which starts as {@link #unused}.
  *
- * @param firstQueues the {@link DeadLetterNames#digest digests} of the queues that use the group's dead-letter topic.
- *     Each other queue has a dead-letter topic of its own. If the set is empty, all use the group's, as in Kafka. Once
- *     it is filled, it never changes, so a queue that is deleted and created again finds its dead letters.
+ * @param separatesDeadLetters whether a further queue gets a dead-letter topic of its own. It is false while only share
+ *     consumers have created queues, because in Kafka a group has one dead-letter topic.
+ * @param firstQueues the {@link DeadLetterNames#digest digests} of the queues that keep the group's dead-letter topic.
+ *     It is empty until a further queue gets its own. After that it never changes, so a queue that is deleted and
+ *     created again finds its dead letters.
  */
-public record Group(GroupId id, GroupConfig config, Map<TopicId, QueueEntry> queues, Set<String> firstQueues) {
+public record Group(
+        GroupId id,
+        GroupConfig config,
+        Map<TopicId, QueueEntry> queues,
+        boolean separatesDeadLetters,
+        Set<String> firstQueues) {
     /** With this many queues on topics with the longest names, the group still fits into an item. */
     public static final int MAX_QUEUES = 1_000;
 
@@ -29,7 +36,7 @@ public record Group(GroupId id, GroupConfig config, Map<TopicId, QueueEntry> que
     }
 
     public static Group unused(GroupId id) {
-        return new Group(id, GroupConfig.DEFAULTS, Map.of(), Set.of());
+        return new Group(id, GroupConfig.DEFAULTS, Map.of(), /* separatesDeadLetters= */ false, Set.of());
     }
 
     public boolean isUnused() {
@@ -58,9 +65,14 @@ public record Group(GroupId id, GroupConfig config, Map<TopicId, QueueEntry> que
         return topic.value().equals(groupsTopic) || DeadLetterNames.isForFurtherQueue(topic.value(), groupsTopic);
     }
 
+    public Group withSeparateDeadLetters() {
+        return new Group(id, config, queues, /* separatesDeadLetters= */ true, firstQueues);
+    }
+
     /** Reserves the group's dead-letter topic for the queues on these topics. */
     public Group withFirstQueues(Collection<TopicName> topics) {
-        return new Group(id, config, queues, topics.stream().map(this::digest).collect(Collectors.toSet()));
+        Set<String> digests = topics.stream().map(this::digest).collect(Collectors.toSet());
+        return new Group(id, config, queues, /* separatesDeadLetters= */ true, digests);
     }
 
     private String groupsDeadLetterTopic() {
@@ -72,7 +84,7 @@ public record Group(GroupId id, GroupConfig config, Map<TopicId, QueueEntry> que
     }
 
     public Group withConfig(GroupConfig changed) {
-        return new Group(id, changed, queues, firstQueues);
+        return new Group(id, changed, queues, separatesDeadLetters, firstQueues);
     }
 
     /** Adds the queue, or replaces the one on its topic. Returns POLICY_VIOLATION if that makes too many. */
@@ -84,12 +96,12 @@ public record Group(GroupId id, GroupConfig config, Map<TopicId, QueueEntry> que
                     KafkaError.POLICY_VIOLATION,
                     "A group can have at most " + MAX_QUEUES + " queues. Delete one, or use another group.");
         }
-        return ResultOrError.of(new Group(id, config, changed, firstQueues));
+        return ResultOrError.of(new Group(id, config, changed, separatesDeadLetters, firstQueues));
     }
 
     public Group withoutQueue(TopicId topic) {
         Map<TopicId, QueueEntry> changed = new HashMap<>(queues);
         changed.remove(topic);
-        return new Group(id, config, changed, firstQueues);
+        return new Group(id, config, changed, separatesDeadLetters, firstQueues);
     }
 }
