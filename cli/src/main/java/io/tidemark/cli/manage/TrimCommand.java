@@ -150,10 +150,8 @@ final class TrimCommand implements Runnable {
             if (e.status() != 403) {
                 throw e;
             }
-            spec.commandLine()
-                    .getErr()
-                    .println("tidemark: you may not read " + topic + ", so it is unknown whether older records remain");
-            return;
+            throw new CommandFailure("Records from before " + before.orElseThrow() + " may remain. To check that, the"
+                    + " command needs permission to read " + topic + ". A trim with --before-offset does not need it.");
         }
         // A dry run still counts the records that it would delete. Their number includes offsets without a record.
         long remaining = dryRun ? older - deleted : older;

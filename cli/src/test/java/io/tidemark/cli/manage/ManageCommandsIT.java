@@ -321,6 +321,22 @@ class ManageCommandsIT {
     }
 
     @Test
+    void trimThatMayNotCountTheOlderRecordsDeletesAndThenFails() throws IOException {
+        run("topics create unreadable");
+        run("write unreadable v --time 2019-01-01T00:00Z");
+        run("write unreadable v --time 2026-03-01T00:00Z");
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            proxy.refuse(403, request -> request.contains("records:read") || request.contains("histogram"));
+
+            CommandResult trimmed = CommandResult.of(
+                    "topics", "trim", "unreadable", "--before=2026-01-01T00:00Z", "--url=" + proxy.url());
+
+            assertThat(trimmed.status()).isEqualTo(1);
+            assertThat(trimmed.err()).contains("Deleted 1 record", "needs permission to read unreadable");
+        }
+    }
+
+    @Test
     void trimBeforeAFutureTimeNeedsConsent() {
         writeThreeDays("ahead");
 
