@@ -1122,8 +1122,7 @@ class Reading(Case):
         ):
             if self.language == "java":
                 self.assertEqual(self.do("loop_twice", **job)[1], [*again])
-            elif self.language == "python" and "take" in job:
-                # In TypeScript, a break closes the read.
+            elif "take" in job:
                 self.assertEqual(self.do("loop_twice", **job)[1], [*again[1:]])
             else:
                 self.fails("one loop", "loop_twice", **job)

@@ -19,7 +19,7 @@ export interface ReaderOptions {
   signal?: AbortSignal;
 }
 
-/** The records of `read` or `follow`, for one loop. */
+/** The records of `read` or `follow`. A loop continues after `next()` or a `break`, and `return()` ends the read. */
 export interface Records<V = unknown> extends AsyncGenerator<TopicRecord<V>, void> {
   /**
    * A text with which `read` or `follow` goes on after the last record of the loop. It also moves while none matches.
@@ -51,7 +51,7 @@ export class Reader<V> {
   /** How many records were not new. Backwards, only those since the last new one count. */
   #skipped = 0;
   #pagesWithRecords = 0;
-  /** A read is closed if an error, a `break` or `return()` has ended it early. */
+  /** A read is closed if an error or `return()` has ended it early. */
   #state: "open" | "exhausted" | "closed" = "open";
   #hasLooped = false;
   #heldBack = new Map<number, number>();
@@ -73,13 +73,23 @@ export class Reader<V> {
     ready.catch(() => undefined);
     const cursor = { get: () => this.#cursor() };
     const heldBack = { get: () => this.#heldBack };
-    const loop = (): Records<V> => {
-      // A loop continues after next(). It must not pass for the loop over an empty read.
+    const loop = (): AsyncIterableIterator<TopicRecord<V>, void> => {
+      // A loop over a read that has ended would look like one over an empty read.
       if (this.#state === "closed" || (this.#state === "exhausted" && this.#hasLooped)) {
         throw new TidemarkError(SECOND_LOOP);
       }
       this.#hasLooped = true;
-      return records;
+      return {
+        next: () => records.next(),
+        // A break calls this. It cancels the request for the next page, and leaves the read open for another loop.
+        return: () => {
+          this.#pages.close();
+          return Promise.resolve({ done: true, value: undefined });
+        },
+        [Symbol.asyncIterator]() {
+          return this;
+        },
+      };
     };
     const records = Object.defineProperties(this.#all(ready), {
       [Symbol.asyncIterator]: { value: loop },

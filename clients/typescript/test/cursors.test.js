@@ -138,7 +138,21 @@ for (const offsets of [[], [0], [0, 1, 2]]) {
   });
 }
 
-test("a loop goes on after the next() of a follower, but not after a loop that was left", async (t) => {
+test("a loop continues on the next page after a loop that was left with break", async (t) => {
+  const second = page([fields(2)]);
+  const { topic } = await start(t, page([fields(0), fields(1)], "b"), second, second);
+  const records = topic.read({ end: "now" });
+
+  for await (const record of records) {
+    assert.equal(record.offset, 0);
+    break;
+  }
+
+  assert.deepEqual(await offsetsOf(records), [1, 2]);
+  await assert.rejects(offsetsOf(records), /one loop/);
+});
+
+test("a loop continues after the next() of a follower, but not after return()", async (t) => {
   const api = await start(t, page([fields(0), fields(1), fields(2)], "b"));
   const replies = api.topic.follow();
   await replies.next();
@@ -147,6 +161,7 @@ test("a loop goes on after the next() of a follower, but not after a loop that w
     assert.equal(reply.offset, 1);
     break;
   }
+  await replies.return();
 
   await assert.rejects(offsetsOf(replies), /one loop/);
 });

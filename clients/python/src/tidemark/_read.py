@@ -95,7 +95,7 @@ class Records(Iterator[TopicRecord]):
         self.close()
 
     def _check_new_loop(self, has_looped: bool) -> None:
-        """A loop continues after the records that were taken. It must not pass for the loop over an empty read."""
+        """Refuses a loop over a read that has ended, because it would look like one over an empty read."""
         if self._outcome == "exhausted":
             misses_records = has_looped
         else:
