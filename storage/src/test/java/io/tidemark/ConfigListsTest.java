@@ -7,6 +7,7 @@ import io.tidemark.topic.ConfigType;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKey.Effect;
 import io.tidemark.topic.TopicConfigKeys;
+import io.tidemark.topic.TopicDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -30,7 +31,9 @@ final class ConfigListsTest {
         assertThat(rows.keySet()).as(MANUAL).containsExactlyElementsOf(names(TopicConfigKeys.all().stream()));
         for (TopicConfigKey key : TopicConfigKeys.all()) {
             List<String> row = Objects.requireNonNull(rows.get(key.name()));
-            assertThat(row.get(0)).as(key.name()).isEqualTo(key.defaultValue());
+            assertThat(row.get(0))
+                    .as(key.name())
+                    .isEqualTo(TopicDefaults.STANDARD.differencesFromKafka().getOrDefault(key.name(), key.defaultValue()));
             assertThat(row.get(1)).as(key.name()).startsWith(key.description().orElse(""));
         }
     }

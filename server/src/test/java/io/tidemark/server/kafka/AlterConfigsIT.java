@@ -146,7 +146,7 @@ final class AlterConfigsIT {
     private Map<String, String> overrides() throws Exception {
         return admin.describeConfigs(List.of(TOPIC)).all().get().values().stream()
                 .flatMap(config -> config.entries().stream())
-                .filter(entry -> !entry.isDefault())
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 }
