@@ -33,7 +33,8 @@ final class ConfigListsTest {
             List<String> row = Objects.requireNonNull(rows.get(key.name()));
             assertThat(row.get(0))
                     .as(key.name())
-                    .isEqualTo(TopicDefaults.STANDARD.differencesFromKafka().getOrDefault(key.name(), key.defaultValue()));
+                    .isEqualTo(
+                            TopicDefaults.STANDARD.differencesFromKafka().getOrDefault(key.name(), key.defaultValue()));
             assertThat(row.get(1)).as(key.name()).startsWith(key.description().orElse(""));
         }
     }

@@ -121,8 +121,12 @@ public final class QueueAdmin {
      * @param defaults configs that the group gets together with the queue, unless it has set them
      */
     public ResultOrError<Created> create(QueueName name, Optional<Long> start, List<TopicConfigChange> defaults) {
-        return create(name, start, defaults, (before, after) -> ResultOrError.of(
-                after.separatesDeadLetters() ? withFirstQueuesChosen(before, after) : after));
+        return create(
+                name,
+                start,
+                defaults,
+                (before, after) ->
+                        ResultOrError.of(after.separatesDeadLetters() ? withFirstQueuesChosen(before, after) : after));
     }
 
     /**
