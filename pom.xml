@@ -111,6 +111,7 @@
     <version.slf4j>2.0.20</version.slf4j>
     <version.snappy>1.1.10.13</version.snappy>
     <version.testcontainers>2.0.5</version.testcontainers>
+    <version.uplot>1.6.30</version.uplot>
     <version.vertx>5.2.5</version.vertx>
     <version.woodstox>7.4.0</version.woodstox>
     <!-- The application.properties of the functions has this version in file names. -->
@@ -517,6 +518,11 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-core</artifactId>
         <version>${version.jmh}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${version.uplot}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>

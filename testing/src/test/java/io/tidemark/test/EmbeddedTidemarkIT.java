@@ -36,6 +36,15 @@ class EmbeddedTidemarkIT {
     }
 
     @Test
+    void webUiHasItsChartLibrary() throws Exception {
+        try (EmbeddedTidemark server = EmbeddedTidemark.start();
+                InputStream script =
+                        server.url().resolve("/ui/uplot.js").toURL().openStream()) {
+            assertThat(new String(script.readAllBytes(), UTF_8)).contains("export { uPlot as default }");
+        }
+    }
+
+    @Test
     void stoppedServerComesBackWithItsRecordsAndPorts() throws Exception {
         try (EmbeddedTidemark server = EmbeddedTidemark.start();
                 var producer = new KafkaProducer<>(

@@ -48,6 +48,14 @@ class PageRelayIT {
                 .contains("<title>Tidemark</title>", "no-referrer", "frame-ancestors 'none'");
     }
 
+    @Test
+    void chartLibraryIsServedWithoutTheApi() throws IOException {
+        int before = gateway.requests();
+
+        assertThat(send("GET /ui/uplot.js", "Host: localhost:PORT", "")).contains("export { uPlot as default }");
+        assertThat(gateway.requests()).isEqualTo(before);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"localhost:9000", "127.0.0.1:9000", "[::1]:9000", "localhost"})
     void callThroughAForwardedPortIsPassedOn(String host) throws IOException {

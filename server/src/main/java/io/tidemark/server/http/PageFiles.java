@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Pattern;
 
 /** The files of the web page. */
@@ -16,6 +17,10 @@ public final class PageFiles {
 
     /** The names of the web page's files, which are resources of this module. */
     private static final Pattern FILE = Pattern.compile("[a-z-]+\\.(html|css|js|svg)");
+
+    /** The files that come from the WebJar of uPlot, by the names under which the web UI requests them. */
+    private static final Map<String, String> UPLOT_FILES =
+            Map.of("uplot.js", "dist/uPlot.esm.js", "uplot.css", "dist/uPlot.min.css");
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html;charset=UTF-8",
@@ -37,7 +42,7 @@ public final class PageFiles {
         if (!FILE.matcher(name).matches()) {
             throw new HttpErrorException(HttpError.NOTHING_AT_PATH);
         }
-        try (InputStream content = PageFiles.class.getResourceAsStream("/ui/" + name)) {
+        try (InputStream content = PageFiles.class.getResourceAsStream(resourceOf(name))) {
             if (content == null) {
                 throw new HttpErrorException(HttpError.NOTHING_AT_PATH);
             }
@@ -47,5 +52,18 @@ public final class PageFiles {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static String resourceOf(String name) throws IOException {
+        String uplotFile = UPLOT_FILES.get(name);
+        if (uplotFile == null) {
+            return "/ui/" + name;
+        }
+        Properties webJar = new Properties();
+        try (InputStream content =
+                PageFiles.class.getResourceAsStream("/META-INF/maven/org.webjars.npm/uplot/pom.properties")) {
+            webJar.load(content);
+        }
+        return "/META-INF/resources/webjars/uplot/" + webJar.getProperty("version") + "/" + uplotFile;
     }
 }

@@ -117,6 +117,13 @@ class HttpListenerIT {
     }
 
     @Test
+    void chartLibraryIsServedWithItsLicenceUnderTheContentSecurityPolicy() throws IOException {
+        assertThat(get("/ui/uplot.js").text())
+                .contains("text/javascript", "default-src 'self'", "MIT Licensed", "export { uPlot as default }");
+        assertThat(get("/ui/uplot.css").text()).contains("text/css", ".uplot");
+    }
+
+    @Test
     void everyRouteHasAHandler() throws IOException {
         for (Route route : RouteTable.ALL) {
             String path = route.path()
