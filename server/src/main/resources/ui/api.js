@@ -9,6 +9,10 @@ const OVER_QUOTA = 42901;
 const PATIENCE_MS = 60_000;
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 5_000;
+
+/** The API ends a page after 10 seconds. A read that gets no byte for much longer has met a server that hangs. */
+const READ_TIMEOUT_MS = 20_000;
+
 let cluster = '';
 
 /** The key to `tidemark page`, which passes the calls on to an API; null if a server has sent this page. */
@@ -40,17 +44,45 @@ export class ApiError extends Error {
   }
 }
 
-async function call(path, options) {
-  let response;
-  let text;
+export class ReadTimeoutError extends ApiError {
+  constructor() {
+    super(0, `The server has not responded for ${READ_TIMEOUT_MS / 1000} seconds.`);
+  }
+}
+
+/** Returns the response and its text. Only a read has a timeout, because the outcome of an aborted change is unknown. */
+async function exchange(path, options, isRead) {
+  const silence = new AbortController();
+  let timer;
+  function restartTimer() {
+    clearTimeout(timer);
+    if (isRead) {
+      timer = setTimeout(() => silence.abort(), READ_TIMEOUT_MS);
+    }
+  }
   try {
+    restartTimer();
+    const signal = AbortSignal.any([silence.signal, options?.signal].filter(Boolean));
     // Browsers refuse a relative path if the address of the page has a user and a password.
-    response = await fetch(location.origin + path, { ...options, headers: { ...options?.headers, ...login } });
-    text = await response.text();
+    const response = await fetch(location.origin + path, { ...options, signal, headers: { ...options?.headers, ...login } });
+    const body = response.body?.pipeThrough(new TransformStream({
+      transform(chunk, next) {
+        restartTimer();
+        next.enqueue(chunk);
+      },
+    }));
+    return [response, await new Response(body).text()];
   } catch {
     options?.signal?.throwIfAborted();
-    throw new ApiError(0, 'The server does not answer. Is it still running?');
+    throw silence.signal.aborted ? new ReadTimeoutError() : new ApiError(0, 'The server does not respond. Is it still running?');
+  } finally {
+    clearTimeout(timer);
   }
+}
+
+async function call(path, options) {
+  const isRead = !options?.method || path.endsWith(':read');
+  const [response, text] = await exchange(path, options, isRead);
   user ||= decodeURIComponent(response.headers.get('Tidemark-User') ?? '');
   if (!response.ok) {
     let problem = { message: text };
@@ -59,7 +91,7 @@ async function call(path, options) {
     } catch {
       // The answer is not JSON, for example because a proxy has sent it. So its text is the error message.
     }
-    if (problem.error_code === OVER_QUOTA && (!options?.method || path.endsWith(':read'))) {
+    if (problem.error_code === OVER_QUOTA && isRead) {
       reportProblem('You have used up your quota for reading. The page waits, and then goes on.');
       await new Promise((resume) => setTimeout(resume, 1000 * Number(response.headers.get('Retry-After') ?? 1)));
       return call(path, options);

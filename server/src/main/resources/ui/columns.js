@@ -7,6 +7,12 @@ const MAX_AUTOMATIC = 12;
 const MAX_FIELDS = 200;
 const EMPTY = /^(" *"|null|\[\s*]|\{\s*})$/;
 
+/** The reader of a log looks at these fields first. Lambda's time and request ID are wide, and would push them out of view. */
+export const LEVEL = /^value\.(lambda\.level|level|severity)$/;
+const MESSAGE = /^value\.(lambda\.type|message|msg)$/;
+const LAMBDA_PREFIX = /^value\.lambda\.(time|request_id)$/;
+const positionOf = (path) => [LEVEL.test(path), MESSAGE.test(path), !LAMBDA_PREFIX.test(path), true].indexOf(true);
+
 /** Key and value as a whole have their own places in a row. */
 const isField = (path) => path.includes('.');
 
@@ -73,9 +79,10 @@ export class Columns {
 
   /** Returns the paths of the columns, the searched ones first, and equal or empty ones last. Without any, rows show whole values. */
   paths() {
-    const worth = (path) => Number(this.varying.has(path)) + Number(this.filled.has(path));
+    const worth = (path) => Number(this.varying.has(path) || LEVEL.test(path) || MESSAGE.test(path)) + Number(this.filled.has(path));
     const ranked = [...this.seen].sort((first, second) => worth(second) - worth(first));
-    const all = this.#chosen ?? [...new Set([...this.searched, ...ranked])].slice(0, MAX_AUTOMATIC);
+    const all = this.#chosen ?? [...new Set([...this.searched, ...ranked])].slice(0, MAX_AUTOMATIC)
+      .sort((first, second) => positionOf(first) - positionOf(second));
     return this.seen.size ? [...new Set([...[...this.searched].filter((path) => all.includes(path)), ...all])] : [];
   }
 

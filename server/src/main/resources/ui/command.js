@@ -1,6 +1,7 @@
 /** Writes the command that reads what the page cannot. */
 
 import { quote, token, user } from './api.js';
+import { textsIn } from './textlist.js';
 
 /** Stands before the colon that introduces a command. */
 export const WITH_LOGIN = token ? ', with the --url and the login of this page' : '';
@@ -9,9 +10,9 @@ export const WITH_LOGIN = token ? ', with the --url and the login of this page' 
 export function readCommand(topic, query, format) {
   const { from, to, partition, offset, key, where, decimal_mark: mark, search, regex, exclude, parse, order } = query;
   // The port of `tidemark page` serves no commands.
-  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, where, 'decimal-mark': mark, grep: search, regex, exclude: exclude && JSON.parse(exclude)[0], parse, format })
+  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, offset, key, where, 'decimal-mark': mark, grep: search, regex, exclude: textsIn(exclude), parse: textsIn(parse), format })
     .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `--${name}=${quote(String(value))}`);
+    .flatMap(([name, values]) => [values].flat().map((value) => `--${name}=${quote(String(value))}`));
   const flags = [query.ignore_case && '--ignore-case', query.where_ignore_case && '--where-ignore-case', order === 'newest' && '--newest'];
   return ['tidemark read', ...options, ...flags, '--', quote(topic)].filter(Boolean).join(' ');
 }

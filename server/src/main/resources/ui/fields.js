@@ -30,7 +30,10 @@ export function fieldsParameter(paths) {
  */
 export function hasColumns(record) {
   const text = decodedText(record.decoded_value) ?? record.value.data ?? "";
-  return /^\s*\{\s*\}\s*$/.test(text) || (!/^\s*\[\s*[{[]/.test(text) && fieldsOf(record).some(({ path }) => path.startsWith("value.")));
+  return (
+    /^\s*\{\s*\}\s*$/.test(text) ||
+    (!/^\s*\[\s*[{[]/.test(text) && fieldsOf(record).some(({ path }) => path.startsWith("value.")))
+  );
 }
 
 /**

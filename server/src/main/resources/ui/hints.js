@@ -119,7 +119,7 @@ async function missingField({ path }, { records, fields, finds }) {
   }
   const missing = `No recent record has the field ${nameOf(path)}.`;
   if (path.startsWith('value.') && !fields.get('value')?.some(isObject)) {
-    return `${missing} Their values are neither JSON objects nor in a known format. Give one under "More", or choose "Search for this as text".`;
+    return `${missing} Their values are neither JSON objects nor in a known format. Give a parse pattern under "More", or choose "Search for this as text".`;
   }
   return missing + didYouMean(path, fields);
 }

@@ -17,7 +17,7 @@ const BACKWARD = { sign: -1, sorted: 'newest first', inOne: 'last written first'
 /** The API takes no higher `limit`. The gap of a restore can have more offsets. */
 const MAX_LIMIT = 2 ** 31 - 1;
 
-const readRange = (topic, query, signal) => post(`${topicPath(topic)}/records:read`, { ...AS_SHOWN, ...query }, signal);
+export const readRange = (topic, query, signal) => post(`${topicPath(topic)}/records:read`, { ...AS_SHOWN, ...query }, signal);
 
 /**
  * Yields the pages of a range. A page can be empty before the end.

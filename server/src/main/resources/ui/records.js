@@ -1,8 +1,10 @@
+import { ReadTimeoutError } from './api.js';
 import { columnName, Columns } from './columns.js';
 import { readCommand, WITH_LOGIN } from './command.js';
 import { button, copyButton, extrasButton, h, options, redraw } from './dom.js';
+import { ActiveFilters } from './filters.js';
 import { focusOn } from './focus.js';
-import { count, number } from './format.js';
+import { count, number, sum } from './format.js';
 import { hintsFor } from './hints.js';
 import { follow } from './live.js';
 import { OpenedRecords } from './opened.js';
@@ -54,7 +56,7 @@ export class RecordTable {
     this.topic = topic;
     this.search = search;
     this.columns = new Columns(go);
-    this.opened = new OpenedRecords(topic, go);
+    this.filters = new ActiveFilters(go);
     const numberIn = (input) => (input.value ? Math.floor(input.value) : undefined);
     this.order = h('select', { 'aria-label': 'Order', change: () => go({ order: this.order.value }) }, options(ORDERS));
     this.partition = h('select', { 'aria-label': 'Partition', hidden: true, change: () => go({ partition: numberIn(this.partition) }) },
@@ -64,7 +66,7 @@ export class RecordTable {
       change: () => this.offset.reportValidity() && go({ offset: numberIn(this.offset) }),
     });
     this.followButton = h('button', { type: 'button', class: 'quiet-button', 'data-key': 'follow', click: () => go({ live: !this.view.live }) });
-    this.status = h('p', { class: 'caption', role: 'status' });
+    this.status = h('span', { role: 'status' });
     this.indexHint = h('p', { class: 'caption index-hint', hidden: true },
       'This search for a key scans the topic. An index makes it faster: set ', h('code', {}, 'tidemark.key.index'), ' to true in Settings.');
     this.left = h('span');
@@ -73,8 +75,10 @@ export class RecordTable {
     this.hints = h('p', { class: 'caption problem hints', 'aria-live': 'polite' });
     this.head = h('tr');
     this.body = h('tbody', { click: (event) => this.#clicked(event) });
+    this.opened = new OpenedRecords(topic, go, this.body);
     this.more = button('', () => this.#reporting(() => this.#addPage()), { class: false, hidden: true });
-    this.element = h('div', {},
+    this.scroller = h('div', { class: 'scroller' }, h('table', { class: 'records' }, h('thead', {}, this.head), this.body), this.more);
+    this.element = h('div', { class: 'log' },
       h('div', { class: 'toolbar' }, search.input, extrasButton('Options'),
         h('div', { class: 'extra' }, search.ignoreCase, search.moreButton, this.order, this.partition, this.offset, this.followButton, stats.button)),
       search.more,
@@ -84,13 +88,12 @@ export class RecordTable {
       this.indexHint,
       stats.element,
       exports.status,
-      h('div', { class: 'above-records' }, this.status,
+      h('div', { class: 'above-records' }, h('p', { class: 'caption' }, this.status, this.filters.element),
         h('div', { class: 'extra' }, exports.buttons, copyButton('Copy query as curl', () => this.command())), this.columns.button),
       this.columns.panel,
       this.remainder,
       this.opened.element,
-      h('div', { class: 'scroller' }, h('table', { class: 'records' }, h('thead', {}, this.head), this.body)),
-      this.more);
+      this.scroller);
   }
 
   prepare(view) {
@@ -106,15 +109,21 @@ export class RecordTable {
     if (selectionKey(view) + orderOf(view) !== this.#chosen) {
       this.#chosen = selectionKey(view) + orderOf(view);
       this.#begin();
+      this.revealsOpened = !view.live;
     }
+    const isOpenedByLink = this.opened.isOpenedByLink(view.open ?? []);
     this.columns.show(view.fields);
     this.#learn([]);
     this.#drawOpened();
+    if (isOpenedByLink && this.hasAnswer) {
+      this.opened.reveal();
+    }
   }
 
   async load(scene) {
     const { view, partitions } = scene;
     this.scene = scene;
+    this.filters.show(scene);
     this.partition.append(...partitions.slice(this.partition.length - 1).map(({ partition_id: id }) => h('option', { value: id }, `Partition ${id}`)));
     this.partition.value = view.partition ?? '';
     this.partition.hidden = partitions.length === 1 && !view.partition;
@@ -150,6 +159,8 @@ export class RecordTable {
     this.search.answered(false);
     this.search.failed(undefined);
     this.status.textContent = 'Loading…';
+    this.status.classList.remove('problem');
+    this.body.classList.add('stale');
     this.more.hidden = true;
     this.indexHint.hidden = true;
     this.remainder.hidden = true;
@@ -244,6 +255,10 @@ export class RecordTable {
         if (isLast && document.activeElement === this.more) {
           focusOn(this.#rows()[before] ?? this.body.lastChild ?? this.status);
         }
+        if (this.revealsOpened) {
+          this.revealsOpened = false;
+          this.opened.reveal();
+        }
         this.search.answered(!this.shown);
         this.more.hidden = isLast;
         this.more.textContent = isFull ? 'Show more' : 'Search further';
@@ -304,7 +319,7 @@ export class RecordTable {
   }
 
   #row(record) {
-    const row = recordRow(this.topic, record, this.scene.partitions.length > 1, this.scene.filter, this.#layout);
+    const row = recordRow(this.topic, record, this.scene, this.#layout);
     this.#records.set(row, record);
     return row;
   }
@@ -316,6 +331,8 @@ export class RecordTable {
 
   #clear() {
     this.body.replaceChildren();
+    this.body.classList.remove('stale');
+    this.scroller.scrollTop = 0;
     this.columns.begin(this.scene.reading.conditions, this.scene.filter);
     this.#drawColumns();
   }
@@ -337,7 +354,7 @@ export class RecordTable {
   }
 
   #drawOpened() {
-    this.opened.show(this.view.open ?? [], new Map(this.#rows().map((row) => [row, this.#records.get(row)])), this.scene?.filter, this.hasAnswer);
+    this.opened.show(this.view.open ?? [], new Map(this.#rows().map((row) => [row, this.#records.get(row)])), { ...this.scene, view: this.view }, this.hasAnswer);
   }
 
   #clicked({ target }) {
@@ -348,23 +365,26 @@ export class RecordTable {
     }
   }
 
-  /** Shows the records that are appended from now on, whatever their timestamps are. */
+  /** Shows the records that are committed from now on, whatever their timestamps are. */
   #follow(signal) {
     this.#clear();
     this.status.textContent = 'Connecting…';
     this.#showHints(undefined, signal);
     this.command = follow(this.topic, this.scene, MAX_LIVE_ROWS, signal, {
       arrived: (page) => this.#arrived(page),
-      interrupted: () => (this.status.textContent = 'The connection is lost. Connecting again…'),
+      interrupted: (error) => this.#sayLive(`${error instanceof ReadTimeoutError ? error.message : 'The connection is lost.'} Reconnecting…`, true),
       ended: (reason, error) => {
         this.search.failed(error);
         this.#loaded = undefined;
-        this.status.textContent = `${reason} The live view has ended after ${count(this.shown, 'new record')}.`;
+        this.#sayLive(`${reason} The live view has ended after ${count(this.shown, 'new record')}.`, true);
       },
     });
   }
 
-  #arrived({ data: records, uncompared, lost }) {
+  #arrived({ data: records, uncompared, lost, end_offsets: ends, held_back: heldBack = [] }) {
+    if (ends) {
+      this.heldBack = sum(heldBack, 'offsets');
+    }
     this.#countUncompared(uncompared);
     this.#learn(records);
     for (const record of records) {
@@ -389,7 +409,13 @@ export class RecordTable {
     const text = [
       this.shown || this.uncompared ? `${count(this.shown, 'new record')}${notCompared(this.uncompared)}, last arrived first.` : 'Waiting for new records…',
       dropped > 0 && `The table has dropped the first ${number(dropped)} of them.`,
+      this.heldBack > 0 && `An open transaction holds back ${count(this.heldBack, 'offset')}.`,
       this.lost > 0 && `${deleted(this.lost)}.`].filter(Boolean).join(' ');
+    this.#sayLive(text, false);
+  }
+
+  #sayLive(text, isProblem) {
+    this.status.classList.toggle('problem', isProblem);
     // A screen reader would repeat the same text.
     if (text !== this.status.textContent) {
       this.status.textContent = text;

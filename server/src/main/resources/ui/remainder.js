@@ -18,6 +18,11 @@ export class Remainder {
     return Math.max(0, this.#total - this.#searched);
   }
 
+  /** The part that is read, from 0 to 1. It is known while `bytes` is not 0. */
+  get share() {
+    return this.#searched / this.#total;
+  }
+
   /** Notes a page, or a step of a count. Only an answer that goes on says what it has read. */
   passed({ read_bytes: bytes }) {
     this.#searched += bytes ?? Infinity;

@@ -1,13 +1,13 @@
 /** Shows one record as a row of the table. */
 
-import { columnName } from './columns.js';
+import { columnName, LEVEL } from './columns.js';
 import { keyCondition } from './conditions.js';
 import { decodedText } from './decoded.js';
 import { h } from './dom.js';
 import { hasColumns, shownText, valuesAt } from './fields.js';
 import { iso, moment, offsetNearChange } from './format.js';
 import { BYTES, bytesOf, looksBinary, marked, matches, TEXT } from './text.js';
-import { addressOf, recordId } from './view.js';
+import { addressOf, addressOfRecord } from './view.js';
 
 /** A cell shows this many characters of a field. */
 const CELL_LENGTH = 100;
@@ -16,13 +16,17 @@ const CELL_LENGTH = 100;
 const SHORT_LENGTH = 36;
 const UNBROKEN_LENGTH = 13;
 
+/** The surrounding records begin this many offsets earlier, which is half a page of the table. */
+const CONTEXT_OFFSETS = 50;
+
 /**
  * Returns a row with the beginnings of long values. A click on an element of the class `opens` should open the record.
  *
- * @param search the parameters `search` and `ignore_case`, whose matches are marked
+ * @param scene the matches of its search are marked
  * @param layout as `Columns` returns it
  */
-export function recordRow(topic, record, showsPartition, search, { paths, hasValue }) {
+export function recordRow(topic, record, { view, partitions, filter: search }, { paths, hasValue }) {
+  const showsPartition = partitions.length > 1;
   const time = iso(record.timestamp);
   const isInColumns = paths.length > 0 && hasColumns(record);
   const mark = record.aborted ? badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.')
@@ -31,35 +35,41 @@ export function recordRow(topic, record, showsPartition, search, { paths, hasVal
     h('td', { class: 'time' }, h('button', { type: 'button', class: 'opener opens', 'aria-label': 'Whole record', title: time, 'aria-expanded': 'false' }),
       time ? h('time', { datetime: time, title: time }, moment(record.timestamp), offsetNearChange(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
-    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && key(topic, record, search))),
+    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && key(topic, record, search, view))),
     hasValue && (isInColumns ? h('td', { class: 'cell' }) : h('td', { class: 'value' }, mark, value(record, search, beginning),
       headers(record.headers.filter(({ name }) => !paths.includes(`headers.${name}`)), search, beginning))),
     paths.length > 0 && valuesAt(record, paths).map((json, i) =>
-      h('td', { class: 'cell', 'data-label': columnName(paths[i]) }, !i && isInColumns && mark, json && cell(json, search))));
+      h('td', { class: 'cell', 'data-label': columnName(paths[i]) }, !i && isInColumns && mark, json && cell(paths[i], json, search))));
 }
 
-/** Returns all of a record, with its link. */
-export function wholeRecord(topic, record, search) {
-  const address = addressOf(topic, { partition: record.partition_id, offset: record.offset, open: [recordId(record)] });
+/** Returns all of a record, with its links. */
+export function wholeRecord(topic, record, { view, partitions, filter: search }) {
+  const first = partitions[record.partition_id]?.log_start_offset ?? 0;
+  const contextStart = Math.min(record.offset, Math.max(first, record.offset - CONTEXT_OFFSETS));
   return h('div', { class: 'whole' },
     value(record, search, all),
     record.key.data !== null && h('dl', { class: 'headers' }, h('dt', {}, 'Key'), h('dd', {}, part(record.key, record.decoded_key, search, inline))),
     headers(record.headers, search, inline),
-    h('a', { href: address }, 'Link to this record'));
+    h('a', { href: addressOfRecord(topic, record, view, contextStart), title: 'The records before and after it in its partition, without the search' },
+      'Show surrounding records'),
+    h('a', { href: addressOfRecord(topic, record, view) }, 'Link to this record'));
 }
 
-function cell(json, search) {
+function cell(path, json, search) {
   const text = shownText(json);
+  if (LEVEL.test(path) && /^(fatal|critical|error|warn|warning)$/i.test(text)) {
+    return h('span', { class: /^w/i.test(text) ? 'level-warning' : 'level-error' }, excerpt(text, TEXT, search));
+  }
   return json === 'null' ? absent('null')
     : h('span', { class: text.length > SHORT_LENGTH ? 'long' : text.length > UNBROKEN_LENGTH && / \p{L}/u.test(text) && 'words' }, excerpt(text, { ...TEXT, long: CELL_LENGTH }, search));
 }
 
 /** Shows a key as a link to its history. */
-function key(topic, { key: stored, decoded_key: decoded }, search) {
+function key(topic, { key: stored, decoded_key: decoded }, search, { parse }) {
   const json = decodedText(decoded);
   const text = json ?? (stored.type === 'BINARY' ? `base64:${stored.data}` : stored.data);
   const condition = keyCondition(json?.startsWith('"') ? JSON.parse(json) : text);
-  return h('a', { href: addressOf(topic, { search: condition }), title: 'Show the history of this key' }, part(stored, decoded, search, beginning));
+  return h('a', { href: addressOf(topic, { search: condition, parse }), title: 'Show the history of this key' }, part(stored, decoded, search, beginning));
 }
 
 const schemaOf = (decoded) => `${decoded.type} schema ${decoded.schema_id}`;

@@ -2,10 +2,10 @@
 
 /** A scene is a view together with what the API says about it now. All parts of a topic's page draw the same scene. */
 
-import { get, topicPath } from './api.js';
-import { namesIn, needsCase, parameters, pathOf, readSearch } from './conditions.js';
-import { fieldsParameter } from './fields.js';
-import { iso } from './format.js';
+import { get, topicPath } from "./api.js";
+import { namesIn, needsCase, parameters, pathOf, readSearch } from "./conditions.js";
+import { fieldsParameter } from "./fields.js";
+import { iso } from "./format.js";
 
 /**
  * @import {View} from './view.js'
@@ -31,8 +31,10 @@ import { iso } from './format.js';
  * @property {() => void} [close] ends all requests
  */
 
-const NEEDS_CASE = 'Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.';
-const ONLY_POINT = 'In a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000.';
+const NEEDS_CASE = "Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.";
+const ONLY_POINT =
+  "In a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000.";
+const OUT_OF_ORDER = 'The selected time ends before it begins. Correct it, or choose "All times".';
 
 let failures = 0;
 
@@ -46,23 +48,44 @@ let failures = 0;
  */
 export async function readScene(topic, view, { partitions, signal }) {
   const state = await get(`${topicPath(topic)}/partitions`, signal).then(
-    ({ data }) => ({ partitions: data, stamp: stampOf(data) }), (error) => ({ partitions, error, stamp: `failure ${++failures}` }));
+    ({ data }) => ({ partitions: data, stamp: stampOf(data) }),
+    (error) => ({ partitions, error, stamp: `failure ${++failures}` }),
+  );
   /** @type {Reading} */
-  const typed = readSearch(view.search ?? '');
+  const typed = readSearch(view.search ?? "");
   typed.refusal ||= view.ignore_case && typed.conditions.some(needsCase) && NEEDS_CASE;
-  typed.refusal ||= view.decimal_mark === 'comma' && typed.conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && ONLY_POINT;
-  const reading = view.only_text || view.regex ? { conditions: [], search: view.search } : typed;
+  typed.refusal ||=
+    view.decimal_mark === "comma" &&
+    typed.conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) &&
+    ONLY_POINT;
+  /** @type {Reading} */
+  let reading = view.only_text || view.regex ? { conditions: [], search: view.search } : typed;
+  if (view.to !== undefined && view.to < (view.from ?? 0)) {
+    reading = { ...reading, refusal: OUT_OF_ORDER };
+  }
   const { key, where } = parameters(reading.conditions);
   const [search, regex] = view.regex ? [undefined, reading.search] : [reading.search, undefined];
+  const { exclude, parse } = view;
   const filter = {
-    partition: view.partition, key, where, search, regex, exclude: view.exclude && JSON.stringify([view.exclude]), parse: view.parse,
-    where_ignore_case: where && view.ignore_case, ignore_case: (reading.search ?? view.exclude) && view.ignore_case, decimal_mark: where && view.decimal_mark,
+    partition: view.partition,
+    key,
+    where,
+    search,
+    regex,
+    exclude,
+    parse,
+    where_ignore_case: where && view.ignore_case,
+    ignore_case: (reading.search ?? exclude) && view.ignore_case,
+    decimal_mark: where && view.decimal_mark,
   };
   const [from, to] = [view.from, view.to].map((time) => (time === undefined ? undefined : iso(time)));
-  const paths = [...reading.conditions.map(({ path }) => path), ...namesIn(view.fields ?? '').map(pathOf)];
-  const columns = { fields: fieldsParameter(paths), parse: view.parse };
+  const paths = [...reading.conditions.map(({ path }) => path), ...namesIn(view.fields ?? "").map(pathOf)];
+  const columns = { fields: fieldsParameter(paths), parse };
   return { ...state, view, typed, reading, filter, columns, range: { from, to, ...filter } };
 }
 
 /** @type {(partitions: Partition[]) => string} */
-const stampOf = (partitions) => String(partitions.map((each) => [each.log_start_offset, each.last_stable_offset, each.high_watermark, each.size_bytes]));
+const stampOf = (partitions) =>
+  String(
+    partitions.map((each) => [each.log_start_offset, each.last_stable_offset, each.high_watermark, each.size_bytes]),
+  );

@@ -1,12 +1,12 @@
 // @ts-check
 
-import { h, textInput } from './dom.js';
-import { fromInput, isDay, startOf, TIME_EXAMPLES, toInput } from './format.js';
-import { withinApi } from './times.js';
+import { h, textInput } from "./dom.js";
+import { fromInput, isDay, startOf, TIME_EXAMPLES, toInput } from "./format.js";
+import { withinApi } from "./times.js";
 
 /** @import {Go, View} from './view.js' */
 
-const OUT_OF_ORDER = 'To is the first time that is left out, so it must be after From, and after 1970.';
+const OUT_OF_ORDER = "To is the first time that is left out, so it must be after From, and after 1970.";
 
 /** The fields Day, From and To. A field is read only when it is complete, and nothing is written into it while the user types. */
 export class TimeFields {
@@ -25,18 +25,31 @@ export class TimeFields {
     this.go = go;
     this.complain = complain;
     /** @type {HTMLInputElement} */
-    this.day = h('input', { type: 'date', min: '1970-01-01', max: '9999-12-30', change: () => this.#readDay() });
+    this.day = h("input", {
+      type: "date",
+      min: "1970-01-01",
+      max: "9999-12-30",
+      "aria-label": "Day",
+      title: "Select one day",
+      change: () => this.#readDay(),
+    });
     /** @type {HTMLInputElement[]} */
-    this.ends = [['From', 'From the first record'], ['To', 'No end']].map(([name, placeholder]) =>
-      textInput({ title: TIME_EXAMPLES, 'aria-label': name, placeholder, change: () => this.#readEnds() }));
-    this.elements = [h('label', {}, 'Day ', this.day),
-      h('span', { class: 'range' }, this.ends[0], h('span', { 'aria-hidden': 'true' }, '–'), this.ends[1])];
+    this.ends = [
+      ["From", "First record"],
+      ["To", "No end"],
+    ].map(([name, placeholder]) =>
+      textInput({ title: TIME_EXAMPLES, "aria-label": name, placeholder, change: () => this.#readEnds() }),
+    );
+    this.elements = [
+      this.day,
+      h("span", { class: "range" }, this.ends[0], h("span", { "aria-hidden": "true" }, "–"), this.ends[1]),
+    ];
   }
 
   /** @param {View} view */
   show({ from, to }) {
-    this.#write(this.day, from !== undefined && isDay({ from, to }) ? toInput(from).slice(0, 10) : '');
-    [from, to].forEach((time, i) => this.#write(this.ends[i], time === undefined ? '' : toInput(time)));
+    this.#write(this.day, from !== undefined && isDay({ from, to }) ? toInput(from).slice(0, 10) : "");
+    [from, to].forEach((time, i) => this.#write(this.ends[i], time === undefined ? "" : toInput(time)));
   }
 
   /** @type {(input: HTMLInputElement, text: string) => void} */
@@ -54,7 +67,10 @@ export class TimeFields {
   #readDay() {
     if (this.day.validity.valid) {
       const from = fromInput(this.day.value);
-      this.go(from === undefined ? { from, to: undefined } : { from: withinApi(from), to: startOf('day', from, 1) }, 'day');
+      this.go(
+        from === undefined ? { from, to: undefined } : { from: withinApi(from), to: startOf("day", from, 1) },
+        "day",
+      );
     }
   }
 
@@ -63,7 +79,7 @@ export class TimeFields {
     const [from, to] = times.map((time) => time && withinApi(time));
     const unread = this.ends.find((input, i) => input.value.trim() && times[i] === undefined);
     const wrong = unread ?? (to !== undefined && to <= (from ?? 0) ? this.ends[1] : undefined);
-    this.ends.forEach((input) => (input.ariaInvalid = input === wrong ? 'true' : null));
+    this.ends.forEach((input) => (input.ariaInvalid = input === wrong ? "true" : null));
     if (wrong) {
       this.complain(`These times are not applied. ${unread ? TIME_EXAMPLES : OUT_OF_ORDER}`);
     } else {

@@ -1,6 +1,6 @@
 import { patiently } from './api.js';
 import { extrasButton, h, redraw } from './dom.js';
-import { count, counted, day, dayAndMinute, moment, month, number, offsetNearChange, span, startOf, toInput, year, ZONE } from './format.js';
+import { count, counted, day, dayAndMinute, moment, month, number, offsetNearChange, span, startOf, toInput, year } from './format.js';
 import { leftTo } from './remainder.js';
 import { isSearch, notCompared } from './search.js';
 import { TimeFields } from './timefields.js';
@@ -23,6 +23,9 @@ export class Timeline {
 
   /** What each of these three was asked for. */
   #asked = {};
+
+  /** The number of records that the aggregation panel has counted, with the selection and the stamp of its scene. */
+  #aggregated;
 
   /** @param search shows a value that the count could not compare, and asks for the decimal mark */
   constructor(topic, go, search) {
@@ -49,17 +52,17 @@ export class Timeline {
     this.legend = h('p', { class: 'caption legend', hidden: true }, this.legendText, ' ', this.left, this.further);
     this.caption = h('p', { class: 'caption', role: 'status' });
     this.fields = new TimeFields(go, (problem) => redraw(this.caption, h('span', { class: 'problem' }, problem)));
-    const button = (label, title, action) => h('button', { type: 'button', class: 'quiet-button', title, click: action }, label);
-    this.zoomInButton = button('Zoom in', 'Show only the selected time', () => this.zoomIn());
-    this.zoomOutButton = button('Zoom out', 'Show more time', () => this.zoomOut());
+    const button = (label, title, action, symbol) =>
+      h('button', { type: 'button', class: 'quiet-button', title, 'data-symbol': symbol, click: action }, label);
+    this.zoomInButton = button('Zoom in', 'Zoom in: show only the selected time', () => this.zoomIn(), '+');
+    this.zoomOutButton = button('Zoom out', 'Zoom out: show more time', () => this.zoomOut(), '−');
     this.clearButton = button('All times', 'Select no time, and show all', () => go({ from: undefined, to: undefined, zoom: undefined }));
+    this.chart = h('div', { class: 'chart' }, this.scale, this.bars, this.axis);
     this.element = h('section', { class: 'timeline card', 'aria-label': 'Time line' },
       h('div', { class: 'heading' }, this.caption, extrasButton('Times'),
-        h('div', { class: 'extra' }, button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton)),
-      h('div', { class: 'chart' }, this.scale, this.bars, this.axis),
-      h('div', { class: 'toolbar extra' },
-        this.fields.elements, this.zoomInButton, this.zoomOutButton,
-        h('small', { class: 'quiet zone' }, ZONE)));
+        h('div', { class: 'toolbar extra' }, this.fields.elements, this.zoomInButton, this.zoomOutButton,
+          button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton)),
+      this.chart);
     new ResizeObserver(() => this.buckets && this.#drawAxis()).observe(this.bars);
   }
 
@@ -79,7 +82,7 @@ export class Timeline {
   async load({ view, filter, stamp, reading }) {
     const { signal } = this.#loading = new AbortController();
     if (reading.refusal) {
-      this.#withoutBars('The search is refused, so nothing is counted.');
+      this.#withoutBars('The query is refused, so nothing is counted.');
       return;
     }
     try {
@@ -111,6 +114,22 @@ export class Timeline {
 
   close() {
     [this.#loading, this.#counting, this.#countingSelection].forEach((requests) => requests.abort());
+  }
+
+  /**
+   * Takes the total of the aggregation panel for the caption. The two counts are separate requests, so each sees other
+   * records while a producer writes.
+   */
+  agreeWith({ view, stamp }, records) {
+    this.#aggregated = { selection: selectionKey(view), stamp, records };
+    this.#mark();
+  }
+
+  /** Returns that total as a bucket, unless the view or the topic's records have changed since. */
+  #aggregatedTotal() {
+    const { selection, stamp, records } = this.#aggregated ?? {};
+    const isCurrent = selection === selectionKey(this.view) && stamp === this.#asked.stamp;
+    return isCurrent ? { at_least: records, at_most: records } : undefined;
   }
 
   /** The old bars stay until the new ones are ready, but the caption does not use them. */
@@ -275,6 +294,7 @@ export class Timeline {
   /** Shows which time is selected, or is being selected with the pointer. */
   #mark(selection = this.view) {
     const { from = -Infinity, to = Infinity } = selection;
+    this.chart.classList.toggle('stale', !this.isCounted);
     this.zoomInButton.disabled = !this.buckets || !hasTime(selection) || to - from <= MIN_SPAN_MS;
     this.zoomOutButton.disabled = !this.view.zoom;
     this.clearButton.disabled = !hasTime(selection) && !this.view.zoom;
@@ -299,15 +319,17 @@ export class Timeline {
     if (view.offset !== undefined) {
       return [`Partition ${view.partition} from offset ${number(view.offset)} on. The bars count the whole partition.`];
     }
+    const total = this.#aggregatedTotal();
+    const inPartition = view.partition !== undefined && ` in partition ${view.partition}`;
     if (hasOwnCount(view)) {
-      return [[nameOf(view), selected && `: ${counted(selected.bucket, selected.noun)}`, leftOut(selected)], selected?.uncompared];
+      return [[nameOf(view), selected && `: ${counted(total ?? selected.bucket, selected.noun)}`, inPartition, leftOut(selected)], selected?.uncompared];
     }
     if (!this.isCounted) {
       return ['Counting…'];
     }
     // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
     const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
-    return [[this.isExact ? '' : 'At least ', count(certain, this.#noun()), leftOut(this.counted), `, ${this.#shownSpan()}.`,
+    return [[total || this.isExact ? '' : 'At least ', count(total?.at_least ?? certain, this.#noun()), inPartition, leftOut(this.counted), `, ${this.#shownSpan()}.`,
       !this.uncompared && ' Select a time to see its records.'], this.uncompared];
   }
 

@@ -3,14 +3,14 @@ import { consumersPanel } from './consumers.js';
 import { reportProblem } from './dialog.js';
 import { h, redraw, title } from './dom.js';
 import { Export } from './export.js';
-import { offsetsIn } from './format.js';
+import { offsetsIn, ZONE } from './format.js';
 import { partitionsPanel } from './partitions.js';
 import { RecordTable } from './records.js';
 import { lacking } from './rights.js';
 import { readScene } from './scene.js';
 import { SearchBox } from './search.js';
 import { loadConfigs, retention, settingsPanel } from './settings.js';
-import { statsPanel } from './stats.js';
+import { StatsPanel } from './stats.js';
 import { fillTablePanel } from './tables.js';
 import { Timeline } from './timeline.js';
 import { headline } from './topics.js';
@@ -46,7 +46,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
     go({});
     return nextScene;
   });
-  const stats = statsPanel(topic, go);
+  const stats = new StatsPanel(topic, go, (counted, records) => timeline.agreeWith(counted, records));
   const table = new RecordTable(topic, go, search, exports, stats);
   const timeline = new Timeline(topic, go, search);
   // All above the tabs has its final height at once. Otherwise they would move under the pointer.
@@ -135,7 +135,8 @@ export async function showTopic(main, isCurrent, topic, stays) {
       parts.forEach((part) => part.close?.());
     },
   });
-  redraw(main, title(topic, { up: ['', 'Topics'], subtitle }), mayRead && timeline.element, tabs.element);
+  const zone = h('small', { class: 'quiet zone' }, `Time zone: ${ZONE}`);
+  redraw(main, title(topic, { up: ['', 'Topics'], subtitle, tools: zone }), mayRead && timeline.element, tabs.element);
   await draw();
 }
 
@@ -161,7 +162,7 @@ function tabsOf(go, panels) {
   const bodies = panels.map(([, element], i) => h('div', { role: 'tabpanel', id: `panel-${i}`, 'aria-labelledby': `tab-${i}` }, element));
   const placeOf = (view) => names.indexOf(view.tab ?? names[0]);
   return {
-    element: h('section', { class: 'card' }, h('div', { role: 'tablist', 'aria-label': 'Topic' }, buttons), bodies),
+    element: h('section', { class: 'card tabs' }, h('div', { role: 'tablist', 'aria-label': 'Topic' }, buttons), bodies),
     prepare: (view) => buttons.forEach((button, i) => {
       button.setAttribute('aria-selected', i === placeOf(view));
       button.tabIndex = i === placeOf(view) ? 0 : -1;

@@ -14,18 +14,18 @@
  */
 
 /** @type {(text: string) => number} */
-const scaleOf = (text) => text.split('.')[1]?.length ?? 0;
+const scaleOf = (text) => text.split(".")[1]?.length ?? 0;
 
 /** @type {(text: string, scale: number) => bigint} */
-const scaled = (text, scale) => BigInt(text.replace('.', '') + '0'.repeat(scale - scaleOf(text)));
+const scaled = (text, scale) => BigInt(text.replace(".", "") + "0".repeat(scale - scaleOf(text)));
 
 /** @type {(one: string, other: string) => string} */
 function add(one, other) {
   const scale = Math.max(scaleOf(one), scaleOf(other));
   const sum = scaled(one, scale) + scaled(other, scale);
-  const digits = String(sum < 0n ? -sum : sum).padStart(scale + 1, '0');
+  const digits = String(sum < 0n ? -sum : sum).padStart(scale + 1, "0");
   const point = digits.length - scale;
-  return `${sum < 0n ? '-' : ''}${digits.slice(0, point)}.${digits.slice(point)}`.replace(/\.?0*$/, '');
+  return `${sum < 0n ? "-" : ""}${digits.slice(0, point)}.${digits.slice(point)}`.replace(/\.?0*$/, "");
 }
 
 /** @type {(one: string, other: string) => number} */
@@ -127,7 +127,7 @@ const entriesIn = ({ tally, distinct }) => (tally?.size ?? 0) + (distinct?.size 
  */
 export function percentileOf(tally, percent) {
   const total = BigInt(tally.values().reduce((sum, count) => sum + count, 0));
-  const hundred = scaled('100', scaleOf(percent));
+  const hundred = scaled("100", scaleOf(percent));
   let left = Number((scaled(percent, scaleOf(percent)) * total + hundred - 1n) / hundred);
   for (const [number, count] of [...tally].sort(([one], [other]) => compare(one, other))) {
     left -= count;
@@ -145,12 +145,12 @@ export function percentileOf(tally, percent) {
  */
 export function resultsFor(result, field) {
   switch (result) {
-    case 'count':
+    case "count":
       return [];
-    case 'avg':
+    case "avg":
       return [{ numbers: field }, { sum: field }];
     default:
-      return [{ [result.startsWith('p') ? 'tally' : result]: field }];
+      return [{ [result.startsWith("p") ? "tally" : result]: field }];
   }
 }
 
@@ -163,27 +163,27 @@ export function resultsFor(result, field) {
 export function resultOf(group, result, field) {
   const cells = group.fields.get(field) ?? {};
   switch (result) {
-    case 'count':
+    case "count":
       return String(group.count);
-    case 'sum':
-    case 'min':
-    case 'max':
+    case "sum":
+    case "min":
+    case "max":
       return cells[result];
-    case 'avg': {
+    case "avg": {
       if (!cells.numbers) {
         return undefined;
       }
       const average = Number(cells.sum) / cells.numbers;
       return String(Number(Math.abs(average) < 1e4 ? average.toPrecision(6) : average.toFixed(2)));
     }
-    case 'last': {
-      const json = cells.last?.[3] ?? 'null';
-      if (json === 'null') {
+    case "last": {
+      const json = cells.last?.[3] ?? "null";
+      if (json === "null") {
         return undefined;
       }
       return json.startsWith('"') ? JSON.parse(json) : json;
     }
-    case 'distinct':
+    case "distinct":
       return String(cells.distinct?.size ?? 0);
     default:
       return cells.tally && percentileOf(cells.tally, result.slice(1));

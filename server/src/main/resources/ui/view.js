@@ -5,9 +5,9 @@
  * and is drawn from the next view like each other part. So a reload, Back and a shared link give the same view.
  */
 
-import { topicPath } from './api.js';
-import { iso } from './format.js';
-import { withinApi } from './times.js';
+import { topicPath } from "./api.js";
+import { iso } from "./format.js";
+import { withinApi } from "./times.js";
 
 /**
  * @typedef {{from: number, to: number}} Span
@@ -21,18 +21,19 @@ import { withinApi } from './times.js';
  * @property {boolean} [ignore_case]
  * @property {boolean} [only_text]
  * @property {boolean} [regex] whether the whole search is a regular expression
- * @property {string} [exclude]
- * @property {string} [parse] a format of log lines
+ * @property {string} [exclude] one or several strings, as `textsIn` reads them
+ * @property {string} [parse] one or several formats of log lines, in the same form
  * @property {string} [decimal_mark]
  * @property {number} [partition]
  * @property {number} [offset] where the table begins
  * @property {boolean} [live]
  * @property {string} [order]
  * @property {string} [fields] the columns, as `read --fields` takes them
- * @property {string} [stats] the result that the panel "Add up" shows. Without it, the panel is closed.
+ * @property {string} [stats] the result of the aggregation, or several percentiles. Without it, the panel is closed.
  * @property {string} [of] the field of that result
  * @property {string} [group_by]
- * @property {string} [by] a unit of time
+ * @property {string} [by] the bucket width, as the user has typed it
+ * @property {number} [digits] the significant digits of percentiles
  * @property {string[]} [open] the opened records, each as `recordId` returns it
  *
  * @typedef {(change: View, typedField?: 'search' | 'day') => Promise<void>} Go
@@ -45,6 +46,7 @@ import { withinApi } from './times.js';
  */
 
 const MAX_OPEN = 20;
+const MAX_PERCENTILES = 5;
 
 /** Keys that follow each other within this time make one step of the browser's history. */
 const TYPING_MS = 2000;
@@ -54,27 +56,39 @@ const oneOf = (...choices) => ({ read: (text) => choices.find((choice) => choice
 /** @type {Parameter<string>} */
 const TEXT = { read: String, write: String };
 /** @type {Parameter<boolean>} */
-const FLAG = { read: (text) => (/^(true|false)$/.test(text) ? text === 'true' : undefined), write: String };
+const FLAG = { read: (text) => (/^(true|false)$/.test(text) ? text === "true" : undefined), write: String };
 /** @type {Parameter<number>} */
 const NUMBER = { read: (text) => (/^\d{1,15}$/.test(text) ? Number(text) : undefined), write: String };
 /** @type {Parameter<number>} */
-const TIME = {
-  read: (text) => {
-    // In a typed link, the "+" before a zone has become a space.
-    const time = Date.parse(text.replace(/(?<=:[\d.]+) (?=\d\d:?\d\d$)/, '+'));
-    return /^\d{4}\b/.test(text) && !Number.isNaN(time) ? withinApi(time) : undefined;
-  },
-  write: iso,
-};
+const TIME = { read: readTime, write: iso };
+
+/** @type {(text: string) => number | undefined} */
+function readTime(text) {
+  // In a typed link, the "+" before a zone has become a space.
+  const time = Date.parse(text.replace(/(?<=:[\d.]+) (?=\d\d:?\d\d$)/, "+"));
+  return /^\d{4}\b/.test(text) && !Number.isNaN(time) ? withinApi(time) : undefined;
+}
+
+/**
+ * Returns whether a string is a value of `stats`, such as `avg` or `p50,p99.9`.
+ *
+ * @type {(text: string) => boolean}
+ */
+export function isResult(text) {
+  const parts = text.split(",");
+  const arePercentiles =
+    parts.length <= MAX_PERCENTILES && parts.every((part) => /^p(100|\d\d?(\.\d{1,9})?)$/.test(part));
+  return arePercentiles || ["count", "sum", "avg", "min", "max", "last", "distinct"].includes(text);
+}
 
 /** @type {{[Name in keyof Required<View>]: Parameter<Required<View>[Name]>}} */
 const PARAMETERS = {
-  tab: oneOf('records', 'write', 'partitions', 'consumers', 'settings', 'table'),
+  tab: oneOf("records", "write", "partitions", "consumers", "settings", "table"),
   from: TIME,
   to: TIME,
   zoom: {
     read: (text) => {
-      const [from, to] = text.split('/').map(TIME.read);
+      const [from, to] = text.split("/").map(readTime);
       return from !== undefined && to !== undefined && from < to ? { from, to } : undefined;
     },
     write: ({ from, to }) => `${iso(from)}/${iso(to)}`,
@@ -85,32 +99,41 @@ const PARAMETERS = {
   regex: FLAG,
   exclude: TEXT,
   parse: TEXT,
-  decimal_mark: oneOf('point', 'comma'),
+  decimal_mark: oneOf("point", "comma"),
   partition: NUMBER,
   offset: NUMBER,
   live: FLAG,
-  order: oneOf('newest', 'time'),
+  order: oneOf("newest", "time"),
   fields: TEXT,
-  stats: oneOf('count', 'sum', 'avg', 'min', 'max', 'last', 'p50', 'p90', 'p95', 'p99', 'distinct'),
+  stats: { read: (text) => (isResult(text) ? text : undefined), write: String },
   of: TEXT,
   group_by: TEXT,
-  by: oneOf('10s', 'minute', '5m', '15m', 'hour', 'day', 'week', 'month', 'year'),
-  open: { read: (text) => (/^\d{1,9}:\d{1,15}(,\d{1,9}:\d{1,15})*$/.test(text) ? text.split(',') : undefined), write: String },
+  by: TEXT,
+  digits: { read: (text) => (/^([1-9]|1[0-7])$/.test(text) ? Number(text) : undefined), write: String },
+  open: {
+    read: (text) => (/^\d{1,9}:\d{1,15}(,\d{1,9}:\d{1,15})*$/.test(text) ? text.split(",") : undefined),
+    write: String,
+  },
 };
 
 /** @type {Array<keyof View>} */
-const FILTER = ['search', 'ignore_case', 'only_text', 'regex', 'exclude', 'parse', 'decimal_mark', 'partition'];
+const FILTER = ["search", "ignore_case", "only_text", "regex", "exclude", "parse", "decimal_mark", "partition"];
 /** @type {Array<keyof View>} */
-const SELECTION = [...FILTER, 'from', 'to', 'offset', 'live'];
+const SELECTION = [...FILTER, "from", "to", "offset", "live"];
 /** @type {Array<keyof View>} */
-const LOOK = ['fields', 'open', 'stats', 'of', 'group_by', 'by'];
+const AGGREGATION = [...SELECTION, "stats", "of", "group_by", "by", "digits"];
+/** @type {Array<keyof View>} */
+const LOOK = ["fields", "open"];
 
 /**
  * An offset and the live view each select records in their own way, so they do not go with these fields.
  *
  * @type {Array<[keyof View, Array<keyof View>]>}
  */
-const EXCLUSIONS = [['offset', ['from', 'to', 'search', 'exclude', 'order', 'live']], ['live', ['from', 'to', 'offset']]];
+const EXCLUSIONS = [
+  ["offset", ["from", "to", "search", "exclude", "order", "live"]],
+  ["live", ["from", "to", "offset"]],
+];
 
 const NAMES = /** @type {Array<keyof View>} */ (Object.keys(PARAMETERS));
 
@@ -118,9 +141,11 @@ const NAMES = /** @type {Array<keyof View>} */ (Object.keys(PARAMETERS));
 const keyOf = (names) => (view) => JSON.stringify(names.map((name) => view[name]));
 
 /** Returns a text that is equal for views with the same bars. */
-export const barsKey = keyOf([...FILTER, 'zoom']);
+export const barsKey = keyOf([...FILTER, "zoom"]);
 /** Returns a text that is equal for views of the same records. */
 export const selectionKey = keyOf(SELECTION);
+/** Returns a text that is equal for views with the same aggregation. */
+export const aggregationKey = keyOf(AGGREGATION);
 
 /** @type {(one: View, other: View) => boolean} */
 export function differOnlyInLook(one, other) {
@@ -150,13 +175,20 @@ export function changed(view, change) {
   for (const [name, others] of EXCLUSIONS) {
     (isSet(name) ? others : others.some(isSet) ? [name] : []).forEach((excluded) => delete next[excluded]);
   }
-  if (isSet('offset')) {
+  if (isSet("offset")) {
     next.partition ??= 0;
   } else if (next.partition === undefined) {
     delete next.offset;
+  } else if (view.offset !== undefined && next.offset === undefined && !("offset" in change || "partition" in change)) {
+    // The partition came with the offset, as from the link to a record. It must not narrow the search that replaces it.
+    delete next.partition;
   }
-  const keepsOpen = 'open' in change || selectionKey(next) === selectionKey(view);
-  return { ...next, tab: next.tab === 'records' ? undefined : next.tab, open: keepsOpen && next.open?.length ? next.open.slice(-MAX_OPEN) : undefined };
+  const keepsOpen = "open" in change || selectionKey(next) === selectionKey(view);
+  return {
+    ...next,
+    tab: next.tab === "records" ? undefined : next.tab,
+    open: keepsOpen && next.open?.length ? next.open.slice(-MAX_OPEN) : undefined,
+  };
 }
 
 /**
@@ -165,16 +197,38 @@ export function changed(view, change) {
  * @returns {{view: View, unread: string[]}} `unread` has the parameters whose values mean nothing
  */
 export function readAddress() {
-  const query = new URLSearchParams(location.hash.replace(/^[^?]*/, ''));
-  const entries = NAMES.filter((name) => query.has(name)).map((name) => [name, PARAMETERS[name].read(query.get(name) ?? '')]);
-  return { view: changed({}, Object.fromEntries(entries)), unread: entries.filter(([, value]) => value === undefined).map(([name]) => String(name)) };
+  const query = new URLSearchParams(location.hash.replace(/^[^?]*/, ""));
+  const entries = NAMES.filter((name) => query.has(name)).map((name) => [
+    name,
+    PARAMETERS[name].read(query.get(name) ?? ""),
+  ]);
+  return {
+    view: changed({}, Object.fromEntries(entries)),
+    unread: entries.filter(([, value]) => value === undefined).map(([name]) => String(name)),
+  };
 }
 
 /** @type {(topic: string, view: View) => string} */
 export function addressOf(topic, view) {
-  const query = new URLSearchParams(NAMES.filter((name) => view[name] !== undefined)
-    .map((name) => [name, /** @type {Parameter<any>} */ (PARAMETERS[name]).write(view[name])]));
-  return `#${topicPath(topic)}${query.size ? '?' : ''}${String(query).replace(/%(3A|2C|2F)/g, decodeURIComponent)}`;
+  const query = new URLSearchParams(
+    NAMES.filter((name) => view[name] !== undefined).map((name) => [
+      name,
+      /** @type {Parameter<any>} */ (PARAMETERS[name]).write(view[name]),
+    ]),
+  );
+  return `#${topicPath(topic)}${query.size ? "?" : ""}${String(query).replace(/%(3A|2C|2F)/g, decodeURIComponent)}`;
+}
+
+/**
+ * Returns the address that shows a record opened, in the table of its partition.
+ *
+ * @param {string} topic
+ * @param {{partition_id: number, offset: number}} record
+ * @param {View} view its formats and columns stay
+ * @param {number} offset where the table begins
+ */
+export function addressOfRecord(topic, record, { parse, fields }, offset = record.offset) {
+  return addressOf(topic, { partition: record.partition_id, offset, open: [recordId(record)], parse, fields });
 }
 
 /**
@@ -186,10 +240,13 @@ export function changeAddress(topic, change, typedField) {
   const { view } = readAddress();
   const next = changed(view, change);
   const address = addressOf(topic, next);
-  const [before, after] = [view.search ?? '', next.search ?? ''];
-  const goesOnTyping = typedField && history.state?.typedField === typedField && Date.now() - history.state.at < TYPING_MS
-    && (after.startsWith(before) || before.startsWith(after));
+  const [before, after] = [view.search ?? "", next.search ?? ""];
+  const goesOnTyping =
+    typedField &&
+    history.state?.typedField === typedField &&
+    Date.now() - history.state.at < TYPING_MS &&
+    (after.startsWith(before) || before.startsWith(after));
   if (address !== addressOf(topic, view)) {
-    history[goesOnTyping ? 'replaceState' : 'pushState']({ typedField, at: Date.now() }, '', address);
+    history[goesOnTyping ? "replaceState" : "pushState"]({ typedField, at: Date.now() }, "", address);
   }
 }

@@ -3,7 +3,7 @@
 import { curlPost, getAtRoot, post, topicPath } from './api.js';
 import { checkbox, copyButton, field, h, redraw, textInput } from './dom.js';
 import { form } from './form.js';
-import { addressOf, recordId } from './view.js';
+import { addressOfRecord } from './view.js';
 
 /** Returns the form, and the function that offers the partitions of a scene and the subjects of the registry in it. */
 export function writeForm(topic, written) {
@@ -45,7 +45,7 @@ export function writeForm(topic, written) {
     }
     keys.delete(request);
     redraw(result, `Stored in partition ${answer.partition_id} at offset ${answer.offset}${answer.repeated ? ', by the earlier try' : ''}. ${answer.warning ?? ''} `,
-      h('a', { href: addressOf(topic, { partition: answer.partition_id, offset: answer.offset, open: [recordId(answer)] }) }, 'Show it'));
+      h('a', { href: addressOfRecord(topic, answer, {}) }, 'Show it'));
   }
 
   /** Keeps what the user has chosen. At first, that is the subject which Kafka's clients would take. */

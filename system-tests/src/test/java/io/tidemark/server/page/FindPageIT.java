@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,7 +114,9 @@ class FindPageIT extends PageWithLogins {
             assertThat(controlsBelow("input[type=search]"))
                     .as("at %d pixels", width)
                     .isEmpty();
-            assertThat(controlsBelow("[role=status]")).as("at %d pixels", width).isEmpty();
+            assertThat(controlsBelow(".above-records .caption"))
+                    .as("at %d pixels", width)
+                    .isEmpty();
             assertThat(user.buttons()).contains("Copy query as curl");
         }
         browser.resize(375, 860);
@@ -476,10 +479,54 @@ class FindPageIT extends PageWithLogins {
 
         open(ADMIN, "topics/lines?order=time&search=error%7Cshop&exclude=html");
         user.sees(HINTS, "choose \"Regular expression\"");
+        user.click("More search options");
         user.click("Regular expression");
         seesOffsets("0 2");
         user.sees(CAPTION, "2 matching records");
+        assertThat(user.texts(".chip")).containsExactly("Regular expression: error|shop", "Exclude: html");
         user.looksAt("regex");
+    }
+
+    @Test
+    void logLinesShowTheirFieldsAsColumnsAndTakeSeveralFormatsAndExclusions() throws IOException {
+        String topic = newTopic("formats", 1);
+        List<String> lines = List.of(
+                "2026-05-20T10:00:00.000Z\\t6f1c2a9e-0b7d-4c55-9a41-3e2f8d7c1b00\\tERROR\\tpayment failed",
+                "level=info job=mail",
+                "10.0.0.7 - - [20/May/2026:10:00:00 +0000] \\'GET /health HTTP/1.1\\' 200 17");
+        lines.forEach(line -> write(topic, 0, 0, text("k"), "'" + line + "'"));
+        open(ADMIN, "topics/" + topic + "?order=time&fields=lambda.level,message,job,path");
+
+        assertThat(user.texts(".records .cell:not(:empty)"))
+                .containsExactly("ERROR", "payment failed", "mail", "/health");
+
+        user.click("More search options");
+        for (Map.Entry<String, String> field : List.of(
+                Map.entry("Exclude", "/health"),
+                Map.entry("Exclude 2", "payment"),
+                Map.entry("Parse pattern", "lambda"),
+                Map.entry("Parse pattern 2", "<message> job=m<job>"))) {
+            user.fill(field.getKey(), field.getValue());
+            browser.press("Tab");
+        }
+        browser.reload();
+
+        assertThat(user.texts(".records .cell:not(:empty)")).containsExactly("level=info", "ail");
+        user.looksAt("formats");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        regex=true&search=(tea        | The regular expression is wrong:
+        parse=took&search=ms>1        | The parse pattern is wrong:
+        search=sum>2026-13-01         | The condition is wrong:
+        from=2026-05-21&to=2026-05-20 | The selected time ends before it begins.
+        """)
+    void errorNamesTheControlAndNotTheParameter(String query, String message) {
+        open(ADMIN, "topics/shop?" + query.replace(">", "%3E"));
+
+        assertThat(user.sees(STATUS, message)).startsWith(message);
+        assertThat(browser.text("main")).doesNotContain("parameter", "The field");
     }
 
     @Test

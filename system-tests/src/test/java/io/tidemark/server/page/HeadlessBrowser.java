@@ -296,6 +296,26 @@ final class HeadlessBrowser implements AutoCloseable {
         }
     }
 
+    /** Drags across an element, between two shares of its width. A phone's window uses a finger, others the mouse. */
+    void drag(String selector, double from, double to) {
+        JsonNode box = run("(e => { e.scrollIntoView({block: 'center'}); return e.getBoundingClientRect().toJSON(); })"
+                + "(document.querySelector(`" + selector + "`))");
+        boolean isPhone = run("innerWidth < 600").booleanValue();
+        double y = box.path("y").doubleValue() + box.path("height").doubleValue() / 2;
+        List<String> types = isPhone
+                ? List.of("touchStart", "touchMove", "touchEnd")
+                : List.of("mousePressed", "mouseMoved", "mouseReleased");
+        for (String type : types) {
+            double share = type.equals(types.getFirst()) ? from : to;
+            double x = box.path("x").doubleValue() + share * box.path("width").doubleValue();
+            if (isPhone) {
+                call("Input.dispatchTouchEvent", Map.of("type", type, "touchPoints", List.of(Map.of("x", x, "y", y))));
+            } else {
+                call("Input.dispatchMouseEvent", Map.of("type", type, "x", x, "y", y, "button", "left"));
+            }
+        }
+    }
+
     /** Saves a screenshot of the visible part of the page. */
     void takePicture(Path png) throws IOException {
         JsonNode picture = call("Page.captureScreenshot", Map.of("format", "png"));

@@ -3,7 +3,9 @@ package io.tidemark.server.page;
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Nightly;
+import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,6 +25,16 @@ class LivePageIT extends PageWithLogins {
           if (window.outage === 0) throw new TypeError('Failed to fetch');
           return window.outage ? new Response('<h1>Proxy</h1>', { status: outage }) : answer;
         }; })(window.fetch)""";
+
+    /** While {@code hangs} is true, no request gets a response. The timeout of a read then passes a hundred times faster. */
+    private static final String HANGING_SERVER = """
+        ((send, later) => {
+          window.setTimeout = (action, ms) => later(action, hangs && ms === 20_000 ? 200 : ms);
+          window.fetch = (url, options) => hangs
+            ? new Promise((_, fail) => options.signal.addEventListener('abort', () => fail(options.signal.reason)))
+            : send(url, options);
+          window.hangs = true;
+        })(window.fetch, window.setTimeout)""";
 
     private String topic;
 
@@ -52,6 +64,46 @@ class LivePageIT extends PageWithLogins {
         write(topic, "last tea");
         user.sees(".records", "last tea");
         assertThat(user.texts(".records .value")).containsExactlyInAnyOrder("first tea", "late tea", "last tea");
+    }
+
+    @Test
+    void hangingServerIsReportedAndTheViewReconnectsWithoutAGap() throws IOException {
+        user.click("Follow live");
+        user.sees(STATUS, "Waiting");
+        browser.run(HANGING_SERVER);
+        write(topic, "first tea");
+
+        user.sees(STATUS, "The server has not responded for 20 seconds. Reconnecting…");
+        user.looksAt("hanging");
+        write(topic, "second tea");
+        browser.run("hangs = false");
+
+        user.sees(STATUS, "2 new records");
+        assertThat(user.texts(".records .value")).containsExactlyInAnyOrder("first tea", "second tea");
+    }
+
+    @Test
+    void recordsOfAnAbortedTransactionAreLeftOut() {
+        user.click("Follow live");
+        user.sees(STATUS, "Waiting");
+        JsonNode producer = admin.json("POST", "producers", "{'transactional_id':'" + topic + "'}");
+        String ids = "'producer_id':%s,'producer_epoch':%s"
+                .formatted(producer.path("producer_id"), producer.path("producer_epoch"));
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{" + ids + ",'transactional_id':'" + topic
+                        + "','base_sequence':0,'partition_id':0,'value':{'type':'STRING','data':'aborted tea'}}");
+        user.sees(STATUS, "An open transaction holds back 1 offset.");
+
+        admin.send("POST", "transactions/" + topic + ":end", "{" + ids + ",'committed':false}");
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{'partition_id':0,'value':{'type':'STRING','data':'real tea'}}");
+
+        ConditionWaiter.until(() -> browser.text(STATUS), "1 new record, last arrived first."::equals);
+        assertThat(user.texts(".records .value")).containsExactly("real tea");
     }
 
     @ParameterizedTest

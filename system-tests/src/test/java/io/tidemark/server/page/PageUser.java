@@ -93,6 +93,13 @@ record PageUser(HeadlessBrowser browser) {
                 .toList();
     }
 
+    /** Returns whether the middle of an element is in the window, and nothing covers it. */
+    boolean isOnScreen(String selector) {
+        return browser.run("(e => (b => e.contains(document.elementFromPoint(b.x + b.width / 2, b.y + b.height / 2)))"
+                        + "(e.getBoundingClientRect()))(document.querySelector(`" + selector + "`))")
+                .booleanValue();
+    }
+
     /** Returns the buttons that can be pressed now. */
     List<String> buttons() {
         return texts("button:enabled:not([role=tab], .bars *)");

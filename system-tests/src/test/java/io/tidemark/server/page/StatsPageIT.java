@@ -3,6 +3,7 @@ package io.tidemark.server.page;
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Nightly;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -16,12 +17,36 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the panel "Add up". Record N is written 5 times N minutes after midnight. */
+/** Tests the aggregation panel. Record N is written 5 times N minutes after midnight. */
 class StatsPageIT extends PageWithLogins {
-    private static final String STATUS = ".stats > .caption";
+    private static final String STATUS = ".stats .state .caption";
+    private static final String CAPTION = ".timeline [role=status]";
     private static final String CELLS = ".stats tbody :is(th, td)";
     private static final Instant DAY = Instant.parse("2026-05-20T00:00:00Z");
+
+    /**
+     * Makes each page of an aggregation end after one record if {@code tiny} is set. The requests for which {@code holds}
+     * is true wait until {@code release()}.
+     */
+    private static final String GATEWAY = """
+        (send => {
+          Object.assign(window, { tiny: false, holds: () => false, held: [] });
+          window.release = () => { holds = () => false; held.splice(0).forEach((go) => go()); };
+          window.fetch = async (url, request) => {
+            if (holds(url + request.body)) await new Promise((go) => held.push(go));
+            return send(url, tiny ? { ...request, body: request.body?.replace('"stats":', '"max_bytes":1,"stats":') } : request);
+          };
+        })(window.fetch)""";
+
+    /** Collects the labels of the last chart, which are only pixels of a canvas. */
+    private static final String LABELS = """
+        void (({ fillText, clearRect }) => Object.assign(CanvasRenderingContext2D.prototype, {
+          clearRect(...box) { window.labels = []; clearRect.apply(this, box); },
+          fillText(text, ...place) { labels.push(text); fillText.call(this, text, ...place); },
+        }))(CanvasRenderingContext2D.prototype)""";
 
     private String topic;
 
@@ -40,7 +65,7 @@ class StatsPageIT extends PageWithLogins {
                                 n % 12 < 6 ? "d" + n % 12 : n % 12 < 11 ? "d" + (n % 12 - 6) : "<b>x</b>",
                                 n % 12 + Math.abs(n / 12 - 14)));
         open(ADMIN, "topics/" + topic + "?search=site%3Drome");
-        user.click("Add up");
+        user.click("Aggregate");
         user.sees(STATUS, "8 committed records in 1 group.");
         select("Result", "avg");
         user.sees(STATUS, "Choose a field.");
@@ -79,46 +104,140 @@ class StatsPageIT extends PageWithLogins {
         ConditionWaiter.until(() -> user.texts(CELLS), rows::equals);
         user.fill("Search", "site=oslo");
         user.sees(STATUS, "280 committed records in 7 groups.");
-        select("Unit of time", "hour");
-        user.sees(".stats", "The lines show the 6 of 7 values of device");
-        assertThat(user.texts(".lines .names > span")).hasSize(6).contains("d0", "d4");
-        assertThat(browser.run("document.querySelector('.lines path').getAttribute('d')")
-                        .asText())
-                .matches("M[^LM]+(L[^LM]+){23}");
+        enter("Bucket width", "hour");
+        user.sees(STATUS, "280 committed records in 165 groups.");
+        assertThat(user.texts(".lines .names > span")).containsExactly("<b>x</b>", "d0", "d1", "d2", "d3", "d4", "d5");
         user.looksAt("stats");
         browser.run("history.back()");
         browser.await("!document.querySelector('.lines') && document.querySelector('.stats tbody')");
     }
 
     @Test
-    @Nightly
-    void percentileAndDistinctCountGoByFifteenMinutes() {
-        writeValues(6, n -> "{'ms':%d,'user':%d}".formatted(n * n, n / 2));
-        open(ADMIN, "topics/" + topic + "?stats=p50&of=ms&by=15m");
-        user.sees(STATUS, "6 committed records in 2 groups.");
-        assertThat(user.texts(CELLS)).containsSubsequence("1", "3", "16", "3");
+    void chartHasDistinctLabelsValuesOnHoverAndColorsThatStay() throws IOException {
+        writeValues(
+                48,
+                n -> "{'device':'%s','hpa':1013.%d,'rpm':%d}"
+                        .formatted(n % 2 == 0 ? "a" : "b", n % 4, n % 2 == 0 ? 900 : 5));
+        open(ADMIN, "topics/" + topic + "?stats=max&of=hpa&group_by=device");
+        browser.run(LABELS);
 
-        open(ADMIN, "topics/" + topic + "?stats=distinct&of=user");
+        enter("Bucket width", "10m");
 
-        ConditionWaiter.until(() -> user.texts(CELLS), List.of("3", "6")::equals);
+        browser.await("window.labels?.includes('01:00')");
+        assertThat(browser.run("labels").valueStream().map(JsonNode::asText))
+                .doesNotHaveDuplicates()
+                .contains("20 May", "02:00", "03:00", "1,013.1", "1,013.2");
+        browser.drag(".u-over", 12 / 23.0, 12 / 23.0);
+        user.sees(".tooltip", "20 May 2026, 02:00:00 b 1013.1 a 1013");
+        user.looksAt("chart");
+        String colorOfB = colorOf("b");
+        assertThat(colorOf("a")).isNotEqualTo(colorOfB);
+
+        enter("Field", "rpm");
+        user.sees(".stats thead", "Maximum of rpm");
+        assertThat(colorOf("b")).isEqualTo(colorOfB);
+        user.fill("Search", "device=b");
+        user.sees(STATUS, "24 committed records");
+        assertThat(colorOf("b")).isEqualTo(colorOfB);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1366, 375})
+    void draggingOverTheChartSelectsItsBuckets(int width) {
+        writeValues(132, _ -> "{}");
+        open(ADMIN, "topics/" + topic + "?stats=count&by=1h");
+        user.sees(STATUS, "132 committed records in 11 groups.");
+        browser.resize(width, 860);
+        browser.await("document.querySelector('.uplot').clientWidth === document.querySelector('.plot').clientWidth");
+
+        browser.drag(".u-over", 0.7, 0.2);
+
+        user.sees(STATUS, "72 committed records in 6 groups.");
+        user.sees(CAPTION, "20 May 2026, 02:00:00 – 20 May 2026, 08:00:00: 72 records");
     }
 
     @Test
-    @Nightly
-    void answerIsIncompleteUntilTheLastPageAndThenExact() {
+    void percentilesDigitsWidthAndParsePatternArePartOfTheAddress() throws IOException {
+        for (int n = 1; n <= 4; n++) {
+            write(topic, "job took " + 1111 * n + " ms");
+        }
+        open(ADMIN, "topics/" + topic + "?stats=max&of=ms");
+        user.sees(STATUS, "4 records could not be parsed");
+
+        enter("Parse pattern", "<_> took <ms> ms");
+        select("Result", "percentiles");
+        enter("Percentiles", "25, 99.9");
+        enter("Significant digits", "2");
+        enter("Bucket width", "2 fortnights");
+        user.sees(STATUS, "\"2 fortnights\" is no bucket width");
+        enter("Bucket width", "year");
+        user.sees(STATUS, "4 committed records in 1 group.");
+        browser.reload();
+
+        user.sees(".stats table", "p25 of ms (2 digits) p99.9 of ms (2 digits)");
+        assertThat(user.texts(CELLS)).endsWith("1100", "4400", "4");
+        assertThat(user.texts(".lines .names > span")).containsExactly("p25", "p99.9");
+        user.looksAt("percentiles");
+        select("Result", "distinct");
+        user.sees(".stats table", "Distinct count of ms");
+        assertThat(user.texts(CELLS)).endsWith("4", "4");
+    }
+
+    @Test
+    void panelAndTimeLineAgreeWhileAnotherProcessWrites() {
+        writeValues(10, _ -> "{}");
+        open(ADMIN, "topics/" + topic);
+        user.sees(CAPTION, "10 records");
+        browser.run(GATEWAY);
+        browser.run("holds = (request) => request.includes('\"stats\":')");
+        writeValues(5, _ -> "{}");
+
+        user.click("Aggregate");
+        user.sees(CAPTION, "15 records");
+        writeValues(2, _ -> "{}");
+        browser.run("release()");
+
+        user.sees(STATUS, "17 committed records");
+        user.sees(CAPTION, "17 records");
+    }
+
+    @Test
+    void oldResultIsMarkedAsStaleDuringASlowResponse() throws IOException {
+        writeValues(10, n -> "{'n':" + n + "}");
+        open(ADMIN, "topics/" + topic + "?stats=sum&of=n&by=5m");
+        user.sees(STATUS, "10 committed records");
+        browser.run(GATEWAY);
+        browser.run("holds = () => true");
+
+        user.fill("Search", "n<3");
+
+        assertThat(user.sees(STATUS, "Aggregating…")).doesNotContain("10");
+        assertThat(browser.text(CAPTION)).isEqualTo("Counting…");
+        assertThat(user.texts(".result.stale, .chart.stale, .records .stale")).hasSize(3);
+        user.looksAt("stale");
+        browser.run("release()");
+        user.sees(STATUS, "3 committed records");
+        ConditionWaiter.until(() -> user.texts(".stale"), List::isEmpty);
+    }
+
+    @Test
+    void aggregationLoadsAllPagesAndContinuesExactlyAfterStop() throws IOException {
         writeValues(12, n -> "{'n':" + (n == 0 ? "10000000000000000" : n == 1 ? "'n/a'" : "0.1") + "}");
         open(ADMIN, "topics/" + topic + "?stats=count&of=n");
         user.sees(STATUS, "12 committed records");
-        browser.run("""
-            ((send) => { window.fetch = (url, request) => send(url,
-              {...request, body: request.body?.replace('"stats":', '"max_bytes":1,"stats":')}); })(window.fetch)""");
+        browser.run(GATEWAY);
+        browser.run(
+                "tiny = true; pages = 0; holds = (request) => /\"stats\":(?!.*split_bytes)/.test(request) && ++pages > 3");
 
         select("Result", "sum");
 
-        user.sees(STATUS, "Incomplete: 5 committed records in 1 group so far.");
-        user.click("Add up further");
-        user.sees(STATUS, "Incomplete: 10 committed records");
-        user.click("Add up further");
+        user.sees(STATUS, "Aggregating: 3 committed records in 1 group so far…");
+        assertThat(user.texts(".stats progress")).hasSize(1);
+        user.looksAt("progress");
+        user.click("Stop the aggregation");
+        user.sees(STATUS, "Stopped. Incomplete: 3 committed records in 1 group so far.");
+        browser.run("release()");
+        user.click("Continue");
         assertThat(user.sees(STATUS, "12 committed records in 1 group."))
                 .contains("1 record with a value that could not be added or compared, such as \"n/a\" in n.")
                 .doesNotContain("Incomplete");
@@ -187,6 +306,12 @@ class StatsPageIT extends PageWithLogins {
         assertThat(admin.send("POST", "topics/" + topic + "/records:batch", entries)
                         .statusCode())
                 .isBetween(200, 207);
+    }
+
+    private String colorOf(String name) {
+        return browser.run("[...document.querySelectorAll('.names > span')].find((each) => each.textContent === '"
+                        + name + "').firstChild.style.color")
+                .asText();
     }
 
     private void enter(String label, String text) {

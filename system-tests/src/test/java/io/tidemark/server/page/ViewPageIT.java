@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that the address is the view of a topic, and that all parts agree. Record N is written N minutes after midnight,
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ViewPageIT extends PageWithLogins {
     private static final String STATUS = "#panel-0 [role=status]";
     private static final String CAPTION = ".timeline [role=status]";
+    private static final String FILTERS = ".above-records .caption";
     private static final Instant DAY = Instant.parse("2026-05-20T00:00:00Z");
     private static final String FIRST_HOUR = "?from=2026-05-20T00:00:00.000Z&to=2026-05-20T01:00:00.000Z";
 
@@ -114,6 +116,79 @@ class ViewPageIT extends PageWithLogins {
         browser.reload();
         user.sees(".opened", "\"n\": 598");
         assertThat(browser.text(".records-above")).isEmpty();
+    }
+
+    @Test
+    void partitionOfALinkEndsWithTheNextSearchButAChosenOneStaysAndIsNamed() throws IOException {
+        writeMinutes(0, 9);
+        open(ADMIN, "topics/" + topic);
+        user.click("Whole record");
+        user.click("Link to this record");
+        user.sees(FILTERS, "Partition 2 from offset 2");
+
+        user.fill("Search", "n=4");
+
+        agreeOn("1 matching record");
+        assertThat(address()).doesNotContain("partition");
+
+        select("Partition", "2");
+        browser.resize(375, 860);
+        user.sees(STATUS, "No records here.");
+        user.sees(CAPTION, "0 matching records in partition 2");
+        user.looksAt("filters");
+        user.click("Remove the filter: Partition 2");
+        agreeOn("1 matching record");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1366, 375})
+    void sharedLinkToThe61stRowScrollsItIntoView(int width) {
+        writeMinutes(0, 100);
+        open(ADMIN, "topics/" + topic);
+        browser.resize(width, 800);
+
+        browser.run("location.hash += '?open=0:13'");
+
+        user.sees(".opened", "\"n\": 39");
+        assertThat(user.isOnScreen(".opened pre")).isTrue();
+
+        browser.run("scrollTo(0, 0)");
+        browser.reload();
+
+        assertThat(user.texts(".records .offset").indexOf("0, 13")).isEqualTo(60);
+        assertThat(user.isOnScreen(".opened pre")).isTrue();
+    }
+
+    @Test
+    void surroundingRecordsAreThoseOfThePartitionWithoutTheSearch() throws IOException {
+        writeMinutes(0, 300);
+        deleteBefore(10);
+        open(ADMIN, "topics/" + topic + "?search=n%3D120");
+        user.click("Whole record");
+
+        user.click("Show surrounding records");
+
+        assertThat(user.sees(STATUS, "90 records")).doesNotContain("Deleted");
+        assertThat(user.texts(".records .offset")).containsSequence("0, 39", "0, 40", "0, 41");
+        user.sees(".opened", "\"n\": 120");
+        assertThat(user.isOnScreen(".opened pre")).isTrue();
+        user.looksAt("surrounding");
+        browser.run("history.back()");
+        agreeOn("1 matching record");
+    }
+
+    @Test
+    void recordsFillMostOfTheWindowAndTheirHeaderStaysVisible() {
+        writeMinutes(0, 100);
+        open(ADMIN, "topics/" + topic);
+        browser.resize(1280, 800);
+
+        assertThat(browser.run("document.querySelector('.records').getBoundingClientRect().top")
+                        .intValue())
+                .isLessThan(340);
+        browser.run("document.querySelector('.records tbody tr:last-child').scrollIntoView(); scrollBy(0, 1000)");
+        assertThat(user.isOnScreen(".records tbody tr:last-child")).isTrue();
+        assertThat(user.isOnScreen(".records th")).isTrue();
     }
 
     @Test
