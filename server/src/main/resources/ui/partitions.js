@@ -1,54 +1,85 @@
 // @ts-check
 
-import { addPartitions } from './consent.js';
-import { ask } from './dialog.js';
-import { button, field, h, redraw } from './dom.js';
-import { count, number, offsetsIn, size } from './format.js';
+import { addPartitions } from "./consent.js";
+import { ask } from "./dialog.js";
+import { button, field, h, redraw } from "./dom.js";
+import { count, number, offsetsIn, size } from "./format.js";
 
 /**
  * @import {Part, Partition} from './scene.js'
  * @import {Go} from './view.js'
  */
 
-const COLUMNS = ['Partition', 'Log start', 'Last stable offset', 'End', 'Offsets', 'Size', 'Stored'];
+const COLUMNS = ["Partition", "Log start", "Last stable offset", "End", "Offsets", "Size", "Stored"];
 
 /** @type {(topic: string, mayAdd: boolean, go: Go) => Part & {element: HTMLElement}} */
 export function partitionsPanel(topic, mayAdd, go) {
-  const content = h('div');
+  const content = h("div");
   let total = 0;
   return {
-    element: h('div', {}, content,
-      mayAdd && h('p', {}, button('Add partitions…', () => askForMore(topic, total, () => go({})), undefined))),
+    element: h(
+      "div",
+      {},
+      content,
+      mayAdd &&
+        h(
+          "p",
+          {},
+          button("Add partitions…", () => askForMore(topic, total, () => go({})), undefined),
+        ),
+    ),
     prepare() {},
     load({ partitions, error }) {
       total = partitions.length;
-      redraw(content, error ? h('p', { class: 'problem' }, error.message) : tableOf(partitions));
+      redraw(content, error ? h("p", { class: "problem" }, error.message) : tableOf(partitions));
     },
   };
 }
 
 /** @param {Partition[]} partitions */
 function tableOf(partitions) {
-  return h('table', { class: 'partitions' },
-    h('thead', {}, h('tr', {}, COLUMNS.map((name) => h('th', { scope: 'col', class: 'number' }, name)))),
-    h('tbody', {}, partitions.map((partition) => h('tr', {}, [
-      partition.partition_id,
-      partition.log_start_offset,
-      partition.last_stable_offset,
-      partition.high_watermark,
-      offsetsIn(partition),
-    ].map((value) => h('td', { class: 'number' }, number(value))),
-    [partition.size_bytes, partition.stored_bytes].map((bytes) => h('td', { class: 'number' }, size(bytes)))))));
+  return h(
+    "table",
+    { class: "partitions" },
+    h(
+      "thead",
+      {},
+      h(
+        "tr",
+        {},
+        COLUMNS.map((name) => h("th", { scope: "col", class: "number" }, name)),
+      ),
+    ),
+    h(
+      "tbody",
+      {},
+      partitions.map((partition) =>
+        h(
+          "tr",
+          {},
+          [
+            partition.partition_id,
+            partition.log_start_offset,
+            partition.last_stable_offset,
+            partition.high_watermark,
+            offsetsIn(partition),
+          ].map((value) => h("td", { class: "number" }, number(value))),
+          [partition.size_bytes, partition.stored_bytes].map((bytes) => h("td", { class: "number" }, size(bytes))),
+        ),
+      ),
+    ),
+  );
 }
 
 /** @type {(topic: string, now: number, after: () => unknown) => void} */
 function askForMore(topic, now, after) {
-  const total = h('input', { type: 'number', min: now + 1, value: now + 1, required: true });
+  const total = h("input", { type: "number", min: now + 1, value: now + 1, required: true });
   ask({
     title: `Add partitions to ${topic}`,
-    content: field('Partitions in all', total, `now ${number(now)}`),
-    verb: 'Add',
-    change: () => addPartitions(topic, total.valueAsNumber).then(() => `${topic} has ${count(total.valueAsNumber, 'partition')}.`),
+    content: field("Partitions in all", total, `now ${number(now)}`),
+    verb: "Add",
+    change: () =>
+      addPartitions(topic, total.valueAsNumber).then(() => `${topic} has ${count(total.valueAsNumber, "partition")}.`),
     after,
   });
 }
