@@ -543,6 +543,7 @@ paths:
         - $ref: "#/components/parameters/range_from"
         - $ref: "#/components/parameters/range_to"
         - $ref: "#/components/parameters/range_partition"
+        - $ref: "#/components/parameters/range_end_offsets"
         - $ref: "#/components/parameters/isolation_level"
         - $ref: "#/components/parameters/range_contains"
         - $ref: "#/components/parameters/range_ignore_case"
@@ -679,6 +680,7 @@ paths:
         - $ref: "#/components/parameters/range_from"
         - $ref: "#/components/parameters/range_to"
         - $ref: "#/components/parameters/range_partition"
+        - $ref: "#/components/parameters/range_end_offsets"
         - $ref: "#/components/parameters/isolation_level"
         - name: buckets
           in: query
@@ -3436,6 +3438,14 @@ components:
       in: query
       description: read only these partitions, such as `0,2,5`
       schema: {type: string}
+    range_end_offsets:
+      name: end_offsets
+      in: query
+      description: |
+        Leaves out the records at and above these offsets, which are given as `PARTITION:OFFSET`, such as `0:120,1:87`.
+        Reads, stats and histograms with the same value agree, even while producers write. A partition that is not
+        listed is read to its end. Cannot be combined with `follow`.
+      schema: {type: string}
     idempotency_key:
       name: Idempotency-Key
       in: header
@@ -5765,6 +5775,7 @@ components:
           $ref: "#/components/schemas/RangeTime"
         partition:
           description: a text such as `0,2,5`, one number, or an array of numbers
+        end_offsets: {type: [string, "null"]}
         isolation_level:
           $ref: "#/components/schemas/IsolationLevel"
         contains: {type: [string, "null"]}

@@ -11,21 +11,27 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.SplitPlan;
+import io.tidemark.range.TimeRange;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.topic.ZoneNames;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the parameters that reads, stats and histograms have in common. */
 final class RangeParameters {
     /** The time zone of a request that names none. Page tokens are bound to its id, which is not that of the offset. */
     static final ZoneId UTC = ZoneId.of("UTC");
+
+    private static final Pattern PARTITION_AND_OFFSET = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
     private RangeParameters() {}
 
@@ -81,7 +87,29 @@ final class RangeParameters {
             throw HttpErrorException.badRequest("The range ends before it begins: from is "
                     + Instant.ofEpochMilli(from.get()) + ", and to is " + Instant.ofEpochMilli(to.get()) + ".");
         }
-        return new RangeSelection(request.topic(), Set.copyOf(parameters.numbers("partition")), from, to, level);
+        return new RangeSelection(
+                request.topic(),
+                Set.copyOf(parameters.numbers("partition")),
+                new TimeRange(from, to),
+                level,
+                endOffsets(parameters));
+    }
+
+    private static Map<Integer, Long> endOffsets(QueryParameters parameters) {
+        Map<Integer, Long> ends = new HashMap<>();
+        for (String pair :
+                parameters.text("end_offsets").map(list -> list.split(",", -1)).orElse(new String[0])) {
+            Matcher parts = PARTITION_AND_OFFSET.matcher(pair.strip());
+            if (!parts.matches()) {
+                throw parameters.invalid("end_offsets", "needs pairs of a partition and an offset, such as 0:120,1:87");
+            }
+            int partition = Integer.parseInt(parts.group(1));
+            if (ends.containsKey(partition)) {
+                throw parameters.invalid("end_offsets", "has partition " + partition + " twice");
+            }
+            ends.put(partition, Long.parseLong(parts.group(2)));
+        }
+        return ends;
     }
 
     /** Returns the query for one page. */

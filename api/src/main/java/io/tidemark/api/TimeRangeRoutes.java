@@ -79,9 +79,15 @@ final class TimeRangeRoutes {
     private ApiReply read(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
         boolean isStream = request.answerType() == MediaType.EVENTS;
         RangeQuery.Order order = parameters.choice("order", ORDERS).orElse(RangeQuery.Order.TIME);
+        boolean hasEnd =
+                selection.times().toMs().isPresent() || !selection.endOffsets().isEmpty();
         boolean follows = parameters.text("follow").isPresent()
                 ? parameters.flag("follow")
-                : isStream && selection.times().toMs().isEmpty() && order != RangeQuery.Order.NEWEST;
+                : isStream && !hasEnd && order != RangeQuery.Order.NEWEST;
+        if (follows && !selection.endOffsets().isEmpty()) {
+            throw parameters.invalid(
+                    "follow", "reads new records, which end_offsets leaves out: give only one of them");
+        }
         if (follows && order == RangeQuery.Order.NEWEST) {
             throw parameters.invalid("follow", "needs another order: newest reads away from new records");
         }

@@ -105,8 +105,10 @@ final class LogStretch {
     }
 
     /** Returns the offsets outside of which a reader gets no record of these times. */
-    static Offsets offsetsOf(PartitionSnapshot snapshot, TimeRange times, IsolationLevel isolation) {
-        long end = endOf(snapshot, isolation);
+    static Offsets offsetsOf(PartitionSnapshot snapshot, TimeRange times, RangeSelection selection) {
+        long end = Math.min(
+                endOf(snapshot, selection.isolation()),
+                selection.endOffsets().getOrDefault(snapshot.partition().partition(), Long.MAX_VALUE));
         long from = times.fromMs().map(snapshot::searchStart).orElseGet(snapshot::logStartOffset);
         return Offsets.forward(Math.min(from, end), end);
     }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -105,8 +106,9 @@ final class PageToken {
                         selection.isolation(),
                         query.order(),
                         query.follows());
-        return Bytes.concat(
-                        List.of(Bytes.utf8(prefix + fields), query.contentId().encode()))
+        String ends = selection.endOffsets().isEmpty() ? "" : " " + new TreeMap<>(selection.endOffsets());
+        return Bytes.concat(List.of(
+                        Bytes.utf8(prefix + fields + ends), query.contentId().encode()))
                 .crc32c();
     }
 

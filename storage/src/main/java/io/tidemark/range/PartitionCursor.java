@@ -21,8 +21,7 @@ record PartitionCursor(int partition, long next, long end, long timeMs) {
 
     /** Fixes the end of a partition, and begins where the time index allows it. */
     static PartitionCursor first(PartitionSnapshot snapshot, RangeQuery query, TimeRange times) {
-        Offsets offsets =
-                LogStretch.offsetsOf(snapshot, times, query.selection().isolation());
+        Offsets offsets = LogStretch.offsetsOf(snapshot, times, query.selection());
         long timeMs =
                 query.isBackward() ? Math.min(times.highestMs(), snapshot.head().maxTimestampMs()) : times.lowestMs();
         return new PartitionCursor(snapshot.partition().partition(), offsets.from(), offsets.end(), timeMs);

@@ -41,7 +41,7 @@ final class TimeSpanFinder {
     static LongSummaryStatistics find(
             PartitionSnapshot snapshot, RangeSelection selection, ReadBudget budget, int partitions) {
         TimeSpanFinder finder = new TimeSpanFinder(selection, budget);
-        Offsets offsets = LogStretch.offsetsOf(snapshot, selection.times(), selection.isolation());
+        Offsets offsets = LogStretch.offsetsOf(snapshot, selection.times(), selection);
         if (UnreadRange.visitAll(
                         left -> LogStretch.scan(snapshot, left, Long.MAX_VALUE),
                         offsets,

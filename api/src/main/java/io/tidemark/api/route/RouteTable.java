@@ -79,6 +79,7 @@ public final class RouteTable {
             "from",
             "to",
             "partition",
+            "end_offsets",
             "isolation_level",
             "contains",
             "search",

@@ -67,6 +67,67 @@ abstract class FirstPageTest {
                 .isEqualTo(query.contains("newest") || (query.contains("follow") && !query.contains("latest")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"time", "newest", "partition"})
+    void readStopsAtTheGivenEndOffsets(String order) {
+        JsonNode page =
+                api.get(RECORDS + "?end_offsets=0:2,2:99&order=" + order).json();
+
+        assertThat(ends(page)).containsExactly("0:2", "1:1", "2:0");
+        assertThat(page.path("data").valueStream().map(each -> each.path("partition_id") + ":" + each.path("offset")))
+                .containsExactlyInAnyOrder("0:0", "0:1", "1:0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exclude=tea", "isolation_level=read_committed"})
+    void histogramAndStatsWithTheSameEndOffsetsIgnoreLaterRecords(String selection) {
+        api.post(RECORDS, "{\"partition_id\":1,\"timestamp\":5}{\"partition_id\":2,\"timestamp\":5}");
+        String query = "?end_offsets=0:2,1:1,2:0&" + selection;
+
+        JsonNode histogram =
+                api.get(TOPICS + "/orders/histogram" + query + "&buckets=1").json();
+        JsonNode stats =
+                api.get(RECORDS + query + "&stats=%7B%22results%22:%5B%5D%7D").json();
+
+        assertThat(histogram.at("/data/0/at_least").asLong()).isEqualTo(3);
+        assertThat(histogram.at("/data/0/at_most").asLong()).isEqualTo(3);
+        assertThat(stats.path("rows")).hasToString("[[3]]");
+    }
+
+    @Test
+    void pageTokenIsBoundToItsEndOffsets() {
+        String token = api.get(RECORDS + "?end_offsets=0:2&limit=1")
+                .json()
+                .path("next_page_token")
+                .asText();
+
+        assertThat(api.get(RECORDS + "?end_offsets=0:2&page_token=" + token)
+                        .json()
+                        .path("data"))
+                .hasSize(2);
+        assertThat(api.get(RECORDS + "?end_offsets=0:3&page_token=" + token)
+                        .json()
+                        .path("error_name")
+                        .asText())
+                .isEqualTo("PAGE_TOKEN_REFUSED");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                3               | pairs of a partition and an offset
+                0:-1            | pairs of a partition and an offset
+                0:1,            | pairs of a partition and an offset
+                0:1,0:2         | partition 0 twice
+                0:1&follow=true | give only one of them
+                """)
+    void invalidEndOffsetsAreRejected(String value, String message) {
+        assertThat(api.get(RECORDS + "?end_offsets=" + value)
+                        .json()
+                        .path("message")
+                        .asText())
+                .contains(message);
+    }
+
     @Test
     void binaryPageHasTheEndsOfTheSelectedPartitions() {
         InMemoryApiClient.HttpAnswer answer = api.send(
