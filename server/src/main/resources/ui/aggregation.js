@@ -85,7 +85,7 @@ export class Aggregation {
    * @param {() => void} estimated called when `remainder` knows its size
    */
   constructor(topic, scene, estimated) {
-    const { view, range } = scene;
+    const { view, range, ends } = scene;
     const stats = {
       by: view.by,
       zone: view.by && ZONE,
@@ -96,7 +96,13 @@ export class Aggregation {
     this.scene = scene;
     this.remainder = new Remainder(estimated);
     this.#topic = topic;
-    this.#query = { ...range, isolation_level: "read_committed", decimal_mark: view.decimal_mark, stats };
+    this.#query = {
+      ...range,
+      end_offsets: ends.committed,
+      isolation_level: "read_committed",
+      decimal_mark: view.decimal_mark,
+      stats,
+    };
     this.#merge = new RowMerge(stats);
   }
 

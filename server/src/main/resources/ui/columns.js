@@ -11,7 +11,16 @@ const EMPTY = /^(" *"|null|\[\s*]|\{\s*})$/;
 export const LEVEL = /^value\.(lambda\.level|level|severity)$/;
 const MESSAGE = /^value\.(lambda\.type|message|msg)$/;
 const LAMBDA_PREFIX = /^value\.lambda\.(time|request_id)$/;
-const positionOf = (path) => [LEVEL.test(path), MESSAGE.test(path), !LAMBDA_PREFIX.test(path), true].indexOf(true);
+
+function positionOf(path) {
+  if (LEVEL.test(path)) {
+    return 0;
+  }
+  if (MESSAGE.test(path)) {
+    return 1;
+  }
+  return LAMBDA_PREFIX.test(path) ? 3 : 2;
+}
 
 /** Key and value as a whole have their own places in a row. */
 const isField = (path) => path.includes('.');

@@ -57,10 +57,9 @@ function filtersOf({ view, reading }) {
   if (hasTime(view)) {
     filters.push(["Selected time", { from: undefined, to: undefined }]);
   }
-  // The search box has a line of its own that names the conditions, and a text beside them.
-  if (reading.search && !reading.conditions.length && !reading.refusal) {
-    const kind = view.regex ? "Regular expression" : "Text";
-    filters.push([`${kind}: ${reading.search}`, { search: undefined, regex: false, only_text: false }]);
+  if (view.search && !reading.refusal) {
+    const kind = view.regex ? "Regular expression" : "Search";
+    filters.push([`${kind}: ${view.search}`, { search: undefined, regex: false, only_text: false }]);
   }
   if (view.ignore_case && (view.search || view.exclude)) {
     filters.push(["Ignore case", { ignore_case: false }]);

@@ -39,10 +39,11 @@ export async function* rangePages(topic, query, signal, waiting) {
  *
  * @param waiting as for `patiently`
  * @param columns the parameters that add fields to the records
+ * @param ends the parameter `end_offsets`. The curl command leaves it out, so that it also finds later records.
  * @param estimated for a search: called when `remainder` knows its size. It asks after a page that ends before it is full.
  */
-export function range(topic, query, pageSize, signal, { waiting, estimated, columns }) {
-  const send = (more) => readRange(topic, { ...query, ...columns, limit: pageSize, ...more }, signal);
+export function range(topic, query, pageSize, signal, { waiting, estimated, columns, ends }) {
+  const send = (more) => readRange(topic, { ...query, ...columns, end_offsets: ends, limit: pageSize, ...more }, signal);
   const remainder = new Remainder(estimated);
   let token;
   return {

@@ -209,6 +209,7 @@ export class RecordTable {
     }
     return range(this.topic, { ...this.scene.range, order: orderOf(view) }, PAGE, signal, {
       columns: this.scene.columns,
+      ends: this.scene.ends.written,
       waiting: (text) => (this.status.textContent = text),
       estimated: isSearch(this.scene.filter) && (() => signal.aborted || this.#showRemainder()),
     });

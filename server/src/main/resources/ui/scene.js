@@ -19,6 +19,8 @@ import { iso } from "./format.js";
  * @property {Partition[]} partitions
  * @property {Error} [error] why the partitions are those of an earlier scene
  * @property {string} stamp changes when the topic's records do
+ * @property {{committed?: string, written?: string}} ends the parameter `end_offsets` for the committed records, and
+ *   for all records. With it, all parts count the same records while producers write.
  * @property {Reading} typed what the words in the search box mean without "Search for this as text"
  * @property {Reading} reading what is searched. With a `refusal`, no part may claim a result.
  * @property {Query} filter selects the records by partition and content
@@ -36,6 +38,9 @@ const ONLY_POINT =
   "In a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000.";
 const OUT_OF_ORDER = 'The selected time ends before it begins. Correct it, or choose "All times".';
 
+/** The end offsets of more partitions would not fit into the URL of a histogram on AWS. */
+const MAX_PARTITIONS_WITH_ENDS = 200;
+
 let failures = 0;
 
 /**
@@ -48,8 +53,8 @@ let failures = 0;
  */
 export async function readScene(topic, view, { partitions, signal }) {
   const state = await get(`${topicPath(topic)}/partitions`, signal).then(
-    ({ data }) => ({ partitions: data, stamp: stampOf(data) }),
-    (error) => ({ partitions, error, stamp: `failure ${++failures}` }),
+    ({ data }) => ({ partitions: data, stamp: stampOf(data), ends: endsOf(data) }),
+    (error) => ({ partitions, error, stamp: `failure ${++failures}`, ends: {} }),
   );
   /** @type {Reading} */
   const typed = readSearch(view.search ?? "");
@@ -89,3 +94,14 @@ const stampOf = (partitions) =>
   String(
     partitions.map((each) => [each.log_start_offset, each.last_stable_offset, each.high_watermark, each.size_bytes]),
   );
+
+/** @type {(partitions: Partition[]) => Scene["ends"]} */
+function endsOf(partitions) {
+  if (partitions.length > MAX_PARTITIONS_WITH_ENDS) {
+    return {};
+  }
+  return {
+    committed: partitions.map((each) => `${each.partition_id}:${each.last_stable_offset}`).join(),
+    written: partitions.map((each) => `${each.partition_id}:${each.high_watermark}`).join(),
+  };
+}

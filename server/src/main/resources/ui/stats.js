@@ -25,7 +25,6 @@ const CLOSED = { stats: undefined, of: undefined, group_by: undefined, by: undef
 
 export class StatsPanel {
   #topic;
-  #counted;
   #form;
   #result;
   #status = h("p", { class: "caption", "aria-live": "polite" });
@@ -48,11 +47,9 @@ export class StatsPanel {
   /**
    * @param {string} topic
    * @param {Go} go
-   * @param {(scene: Scene, records: number) => void} counted called when an aggregation has counted all its records
    */
-  constructor(topic, go, counted) {
+  constructor(topic, go) {
     this.#topic = topic;
-    this.#counted = counted;
     this.#form = new StatsForm(go);
     this.#result = new StatsResult(go);
     /** @type {HTMLElement} */
@@ -150,9 +147,6 @@ export class StatsPanel {
     const hints = await this.#emptyFields(aggregation, signal);
     await this.#draw(aggregation, signal);
     this.#say([...aggregation.warnings(), ...hints], `${aggregation.summary()}.`);
-    if (!aggregation.missing) {
-      this.#counted(aggregation.scene, aggregation.records);
-    }
   }
 
   /** @param {any} error */
@@ -175,10 +169,17 @@ export class StatsPanel {
     const aggregation = /** @type {Aggregation} */ (this.#aggregation);
     this.#reading.abort();
     this.#reading = new AbortController();
+    const { signal } = this.#reading;
     this.#progress.hidden = true;
     this.#continue.hidden = false;
     this.#say([reason, `Incomplete: ${aggregation.summary()} so far.`, ...aggregation.warnings()]);
-    await this.#draw(aggregation, this.#reading.signal);
+    try {
+      await this.#draw(aggregation, signal);
+    } catch (error) {
+      if (!signal.aborted) {
+        throw error;
+      }
+    }
   }
 
   /** @type {(aggregation: Aggregation, signal: AbortSignal) => Promise<void>} */

@@ -24,9 +24,6 @@ export class Timeline {
   /** What each of these three was asked for. */
   #asked = {};
 
-  /** The number of records that the aggregation panel has counted, with the selection and the stamp of its scene. */
-  #aggregated;
-
   /** @param search shows a value that the count could not compare, and asks for the decimal mark */
   constructor(topic, go, search) {
     this.search = search;
@@ -79,18 +76,19 @@ export class Timeline {
     this.#mark();
   }
 
-  async load({ view, filter, stamp, reading }) {
+  async load({ view, filter, stamp, ends, reading }) {
     const { signal } = this.#loading = new AbortController();
     if (reading.refusal) {
       this.#withoutBars('The query is refused, so nothing is counted.');
       return;
     }
     try {
+      // The bars of a large search take many requests. They stay while the caption has its own count.
+      if (stamp !== this.#asked.stampOfBars && !(this.counted?.steps > 1 && hasTime(view))) {
+        this.#forgetBars();
+        this.#asked.stampOfBars = stamp;
+      }
       if (stamp !== this.#asked.stamp) {
-        // The bars of a large search take many requests. They stay while the caption has its own count.
-        if (!(this.counted?.steps > 1 && hasTime(view))) {
-          this.#forgetBars();
-        }
         this.#forgetSelection();
         const whole = await patiently(() => extent(this.topic, signal), signal, (text) => this.#interrupted(text));
         signal.throwIfAborted();
@@ -109,27 +107,11 @@ export class Timeline {
       return;
     }
     this.element.hidden = false;
-    await Promise.all([this.#countBars(filter), this.#countSelection(view, filter)]);
+    await Promise.all([this.#countBars(filter, ends.committed), this.#countSelection(view, filter, ends.committed)]);
   }
 
   close() {
     [this.#loading, this.#counting, this.#countingSelection].forEach((requests) => requests.abort());
-  }
-
-  /**
-   * Takes the total of the aggregation panel for the caption. The two counts are separate requests, so each sees other
-   * records while a producer writes.
-   */
-  agreeWith({ view, stamp }, records) {
-    this.#aggregated = { selection: selectionKey(view), stamp, records };
-    this.#mark();
-  }
-
-  /** Returns that total as a bucket, unless the view or the topic's records have changed since. */
-  #aggregatedTotal() {
-    const { selection, stamp, records } = this.#aggregated ?? {};
-    const isCurrent = selection === selectionKey(this.view) && stamp === this.#asked.stamp;
-    return isCurrent ? { at_least: records, at_most: records } : undefined;
   }
 
   /** The old bars stay until the new ones are ready, but the caption does not use them. */
@@ -183,7 +165,7 @@ export class Timeline {
     return this.view.zoom ?? { from: this.whole.from, to: this.whole.to + 1 };
   }
 
-  async #countBars(filter) {
+  async #countBars(filter, ends) {
     const wanted = JSON.stringify(filter);
     if (wanted === this.#asked.bars) {
       return;
@@ -195,7 +177,7 @@ export class Timeline {
     }
     this.#counting = new AbortController();
     const { from, to } = this.#covered();
-    this.counted = new Count(this.topic, divide(from, Math.max(to - 1, from + MIN_SPAN_MS), maxBars(this.element.clientWidth || 900)), filter, {
+    this.counted = new Count(this.topic, divide(from, Math.max(to - 1, from + MIN_SPAN_MS), maxBars(this.element.clientWidth || 900)), { ...filter, end_offsets: ends }, {
       waiting: (text) => this.#interrupted(text),
       estimated: () => this.#showRemainder(),
     });
@@ -319,17 +301,16 @@ export class Timeline {
     if (view.offset !== undefined) {
       return [`Partition ${view.partition} from offset ${number(view.offset)} on. The bars count the whole partition.`];
     }
-    const total = this.#aggregatedTotal();
     const inPartition = view.partition !== undefined && ` in partition ${view.partition}`;
     if (hasOwnCount(view)) {
-      return [[nameOf(view), selected && `: ${counted(total ?? selected.bucket, selected.noun)}`, inPartition, leftOut(selected)], selected?.uncompared];
+      return [[nameOf(view), selected && `: ${counted(selected.bucket, selected.noun)}`, inPartition, leftOut(selected)], selected?.uncompared];
     }
     if (!this.isCounted) {
       return ['Counting…'];
     }
     // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
     const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
-    return [[total || this.isExact ? '' : 'At least ', count(total?.at_least ?? certain, this.#noun()), inPartition, leftOut(this.counted), `, ${this.#shownSpan()}.`,
+    return [[this.isExact ? '' : 'At least ', count(certain, this.#noun()), inPartition, leftOut(this.counted), `, ${this.#shownSpan()}.`,
       !this.uncompared && ' Select a time to see its records.'], this.uncompared];
   }
 
@@ -342,7 +323,7 @@ export class Timeline {
   }
 
   /** A selection need not begin and end where bars do, so it has its own count. */
-  async #countSelection(view, filter) {
+  async #countSelection(view, filter, ends) {
     const wanted = JSON.stringify(filter);
     if (wanted === this.#asked.selection || !hasOwnCount(view)) {
       return;
@@ -350,7 +331,7 @@ export class Timeline {
     this.#forgetSelection();
     this.#asked.selection = wanted;
     const { signal } = this.#countingSelection = new AbortController();
-    const between = new Count(this.topic, { times: [view.from, view.to] }, filter, { waiting: () => {} });
+    const between = new Count(this.topic, { times: [view.from, view.to] }, { ...filter, end_offsets: ends }, { waiting: () => {} });
     const countOn = (steps) => between.step(signal).then(() => {
       if (!signal.aborted) {
         const bucket = between.buckets[0] ?? { at_least: 0, at_most: 0 };

@@ -46,7 +46,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
     go({});
     return nextScene;
   });
-  const stats = new StatsPanel(topic, go, (counted, records) => timeline.agreeWith(counted, records));
+  const stats = new StatsPanel(topic, go);
   const table = new RecordTable(topic, go, search, exports, stats);
   const timeline = new Timeline(topic, go, search);
   // All above the tabs has its final height at once. Otherwise they would move under the pointer.

@@ -173,7 +173,11 @@ export function changed(view, change) {
   /** @type {(name: keyof View) => boolean} */
   const isSet = (name) => name in change && next[name] !== undefined;
   for (const [name, others] of EXCLUSIONS) {
-    (isSet(name) ? others : others.some(isSet) ? [name] : []).forEach((excluded) => delete next[excluded]);
+    if (isSet(name)) {
+      others.forEach((other) => delete next[other]);
+    } else if (others.some(isSet)) {
+      delete next[name];
+    }
   }
   if (isSet("offset")) {
     next.partition ??= 0;

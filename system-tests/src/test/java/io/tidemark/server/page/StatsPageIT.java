@@ -183,22 +183,28 @@ class StatsPageIT extends PageWithLogins {
         assertThat(user.texts(CELLS)).endsWith("4", "4");
     }
 
-    @Test
-    void panelAndTimeLineAgreeWhileAnotherProcessWrites() {
+    @ParameterizedTest
+    @ValueSource(strings = {"\"stats\":", "/histogram", "\"order\":"})
+    void panelTimeLineAndTableAgreeIfRecordsArriveBeforeOneOfTheirRequests(String lateRequest) {
         writeValues(10, _ -> "{}");
         open(ADMIN, "topics/" + topic);
         user.sees(CAPTION, "10 records");
         browser.run(GATEWAY);
-        browser.run("holds = (request) => request.includes('\"stats\":')");
+        browser.run("holds = (request) => request.includes('" + lateRequest + "')");
         writeValues(5, _ -> "{}");
-
         user.click("Aggregate");
-        user.sees(CAPTION, "15 records");
+        browser.await("held.length");
+
         writeValues(2, _ -> "{}");
         browser.run("release()");
 
-        user.sees(STATUS, "17 committed records");
-        user.sees(CAPTION, "17 records");
+        user.sees(STATUS, "15 committed records");
+        user.sees(CAPTION, "15 records");
+        user.sees(".above-records", "15 records");
+        assertThat(browser.run("[...document.querySelectorAll('.bars button')]"
+                                + ".reduce((sum, bar) => sum + parseInt(bar.ariaLabel.split(': ').at(-1)), 0)")
+                        .asInt())
+                .isEqualTo(15);
     }
 
     @Test
