@@ -12,7 +12,7 @@ const SUBJECTS = new Map([
   ["function", "The function"],
   ["regex", "The regular expression"],
   ["exclude", "The excluded text"],
-  ["parse", "The format of lines"],
+  ["parse", "The parse pattern"],
   ["stats", "The aggregation"],
   ["partition", "The partition"],
   ["offset", "The offset"],

@@ -109,7 +109,7 @@ function selectionFields(view) {
     h("summary", {}, "More search options"),
     h("div", { class: "field" }, ignoreCase, onlyText, regex),
     field("Exclude", exclude, "a text"),
-    h("div", { class: "pair" }, field("Format of lines", parse, undefined), field("Decimal mark", mark, undefined)),
+    h("div", { class: "pair" }, field("Parse pattern", parse, undefined), field("Decimal mark", mark, undefined)),
   );
   return {
     content: [
