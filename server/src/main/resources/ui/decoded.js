@@ -2,6 +2,13 @@
 
 const texts = new WeakMap();
 
+/** For the `fields` of a record, the position of each name in the response. */
+const fieldPositions = new WeakMap();
+
+const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/.source;
+const FIELD = new RegExp(`(${STRING}):${STRING},?`, 'g');
+const FIELDS = new RegExp(`"fields":\\{((?:${FIELD.source})*)\\}`, 'g');
+
 /** Works like JSON.parse. In an answer with decoded records or filters, a number that would change keeps its text. */
 export function parseAnswer(text) {
   const hasUserNumbers = ['"decoded_value":', '"decoded_key":', '"filters":[{'].some((field) => text.includes(field));
@@ -9,7 +16,24 @@ export function parseAnswer(text) {
   if (hasUserNumbers) {
     keepTexts(answer.data ?? [answer], text);
   }
+  if (/"\d+":"/.test(text) && Array.isArray(answer.data)) {
+    keepFieldOrder(answer.data.map((record) => record?.fields).filter(Boolean), text);
+  }
   return answer;
+}
+
+/** An object lists names such as "2020" before all others, so their order must come from the text. */
+function keepFieldOrder(fieldsOfRecords, text) {
+  const names = text.matchAll(FIELDS).flatMap(([, fields]) => fields.matchAll(FIELD)).map(([, name]) => JSON.parse(name));
+  const positions = new Map([...new Set(names)].map((name, i) => [name, i]));
+  fieldsOfRecords.forEach((fields) => fieldPositions.set(fields, positions));
+}
+
+/** Returns the entries of a record's `fields` in the order of the response. */
+export function fieldEntries(fields) {
+  const positions = fieldPositions.get(fields);
+  const entries = Object.entries(fields);
+  return positions ? entries.sort(([one], [other]) => positions.get(one) - positions.get(other)) : entries;
 }
 
 /** Notes the decoded JSON of each record as the server wrote it. JSON.stringify would change escapes, and sort fields such as "20". */

@@ -3,7 +3,7 @@
 /** Looks up the fields that the API has added to a record, by the paths of the conditions. */
 
 import { nameOf, pathOf } from "./conditions.js";
-import { decodedText } from "./decoded.js";
+import { decodedText, fieldEntries } from "./decoded.js";
 
 /** @typedef {{fields?: Record<string, string> | null, value: {data: string | null}, decoded_value?: object}} ReadRecord */
 
@@ -42,7 +42,7 @@ export function hasColumns(record) {
  * @type {(record: ReadRecord) => Array<{path: string, json: string, isColumn: boolean}>}
  */
 export function fieldsOf(record) {
-  const all = Object.entries(record.fields ?? {}).map(([name, json]) => ({ path: pathOf(name), json }));
+  const all = fieldEntries(record.fields ?? {}).map(([name, json]) => ({ path: pathOf(name), json }));
   const arrays = all.filter(({ json }) => json.startsWith("[")).map(({ path }) => `${path}.`);
   return all.map(({ path, json }) => ({
     path,
