@@ -623,7 +623,7 @@ class WebPageIT {
         awaitText(CONSUMER, lagBefore);
         browser.click(".bars button:last-child");
 
-        browser.click(CONSUMER + " button:last-child");
+        new PageUser(browser).click("Reset");
         awaitText("dialog .effect", effect);
         browser.click("dialog button:last-child");
 
