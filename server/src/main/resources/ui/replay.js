@@ -13,13 +13,14 @@ import { changed, readAddress } from "./view.js";
 
 /**
  * @import {Query} from './scene.js'
+ * @import {Uncompared} from './search.js'
  * @import {View} from './view.js'
  *
  * @typedef {{from: number, to: number | null, conditions: string}} Range
  * @typedef {Range & {mark: number, handled: number, uncompared: number, held_back: number}} Progress
  * @typedef {{state: string, partitions: Array<{lag: number, dead_letters: number, skipped: number}>, replay: Progress}} Replay
  * @typedef {{topic_name: string, subscription_name: string, filters: unknown[]}} Owner
- * @typedef {{from: number, to?: number, filter: Query, records: number, uncompared: unknown, isHeldBack: boolean}} Plan
+ * @typedef {{from: number, to?: number, filter: Query, records: number, uncompared?: Uncompared, isHeldBack: boolean}} Plan
  */
 
 const TYPING_PAUSE_MS = 400;
