@@ -71,9 +71,10 @@ final class OtlpRoutes {
             request.invocation().setRecordBytes(body.sizeBytes());
             for (List<Log> chunk : chunks) {
                 append(records(chunk, config));
-                new ProduceResults(results, producer.isIdempotent()).error().ifPresent(error -> {
-                    throw new HttpErrorException(error);
-                });
+                Optional<HttpError> error = new ProduceResults(results, producer.isIdempotent()).error();
+                if (error.isPresent()) {
+                    throw new HttpErrorException(error.get());
+                }
             }
             return OtlpReplies.success(request.answerType(), rejected, rejection);
         }

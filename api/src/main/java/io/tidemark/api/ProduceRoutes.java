@@ -37,7 +37,6 @@ import org.apache.kafka.common.resource.ResourceType;
 final class ProduceRoutes {
     private static final int MULTI_STATUS = 207;
     private static final int UNAVAILABLE = 503;
-    private static final int OUTCOME_UNKNOWN = 504;
     private static final long NO_APPEND_TIME = -1;
 
     private final HandlerDependencies service;
@@ -102,9 +101,12 @@ final class ProduceRoutes {
 
     private ApiReply batchReply(ApiRequest request, ProduceRequestJson body, ProduceResults results) {
         appender.count(request.invocation(), results);
-        int status = results.error().map(HttpError::status).orElse(MULTI_STATUS);
+        Optional<HttpError> error = results.error();
+        int status = error.map(HttpError::status).orElse(MULTI_STATUS);
         // After an outage, an idempotent request must be repeated as it is, and not only its failed entries.
-        boolean mustBeRepeated = results.isIdempotent() && status == OUTCOME_UNKNOWN;
+        boolean mustBeRepeated = results.isIdempotent()
+                && error.isPresent()
+                && error.get().errorCode() == HttpErrorConverter.OUTCOME_UNKNOWN;
         return ApiReply.json(
                 results.storedCount() > 0 && !mustBeRepeated ? MULTI_STATUS : status,
                 replyJson(request.topic(), results).batch(body));
@@ -113,9 +115,10 @@ final class ProduceRoutes {
     /** A request that stored nothing, for a temporary reason, gets one error in place of its reports. */
     private ProduceResults append(ApiRequest request, ProduceRequestJson body, OnInvalid onInvalid) {
         ProduceResults results = appender.append(request, body.toRequest(request.topic()), onInvalid);
-        results.error().filter(error -> error.status() == UNAVAILABLE).ifPresent(error -> {
-            throw new HttpErrorException(error);
-        });
+        Optional<HttpError> error = results.error();
+        if (error.isPresent() && error.get().status() == UNAVAILABLE) {
+            throw new HttpErrorException(error.get());
+        }
         return results;
     }
 

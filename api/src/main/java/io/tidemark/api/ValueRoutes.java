@@ -73,9 +73,10 @@ final class ValueRoutes {
         ProduceResults results =
                 appender.append(request, producer.toRequest(request.topic(), records), OnInvalid.APPEND_NOTHING);
         appender.countStored(request.invocation(), results);
-        results.error().ifPresent(error -> {
-            throw new HttpErrorException(hasLines ? namingTheLine(error, results, lines) : error);
-        });
+        Optional<HttpError> error = results.error();
+        if (error.isPresent()) {
+            throw new HttpErrorException(hasLines ? namingTheLine(error.get(), results, lines) : error.get());
+        }
 
         List<RecordAppendResult> stored =
                 results.all().stream().map(HttpErrorConverter::valueOf).toList();

@@ -10,9 +10,11 @@ import java.util.Optional;
 
 /** Converts Kafka's errors to HTTP errors. */
 public final class HttpErrorConverter {
+    /** The error code of a write that may have stored records. */
+    public static final int OUTCOME_UNKNOWN = 50400;
+
     private static final Map<String, String> RETRY_AFTER_ONE_SECOND = Map.of("retry-after", "1");
     private static final int INVALID_INPUT = 42200;
-    private static final int OUTCOME_UNKNOWN = 50400;
 
     private HttpErrorConverter() {}
 
@@ -24,6 +26,10 @@ public final class HttpErrorConverter {
                 .map(name -> Map.of("error_name", name.name()))
                 .orElse(Map.of());
         return new HttpError(code, refusal.message(), Optional.of(refusal), headers, fields);
+    }
+
+    public static HttpError outcomeUnknown(String message) {
+        return new HttpError(OUTCOME_UNKNOWN, message, Optional.of(BatchAppendResult.OUTCOME_UNKNOWN), Map.of());
     }
 
     /**
@@ -55,8 +61,7 @@ public final class HttpErrorConverter {
         }
         if (answer instanceof ResultOrError.Failure<T> refused
                 && refused.details().equals(BatchAppendResult.OUTCOME_UNKNOWN)) {
-            throw new HttpErrorException(new HttpError(
-                    OUTCOME_UNKNOWN, refused.details().message(), Optional.of(refused.details()), Map.of()));
+            throw new HttpErrorException(outcomeUnknown(refused.details().message()));
         }
         return valueOf(answer);
     }

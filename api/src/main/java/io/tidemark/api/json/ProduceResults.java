@@ -9,7 +9,6 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.RecordAppendResult;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -21,7 +20,6 @@ import java.util.stream.IntStream;
  */
 public final class ProduceResults {
     private static final int UNAVAILABLE = 503;
-    private static final int OUTCOME_UNKNOWN = 50400;
 
     private static final KafkaErrorDetails KEY_OF_OTHER_RECORD = new KafkaErrorDetails(
                     KafkaError.INVALID_RECORD,
@@ -75,12 +73,12 @@ public final class ProduceResults {
 
     private HttpError errorOf(KafkaErrorDetails failure) {
         if (failure.equals(BatchAppendResult.OUTCOME_UNKNOWN)) {
-            return outcomeUnknown(failure.message());
+            return HttpErrorConverter.outcomeUnknown(failure.message());
         }
         HttpError error = HttpErrorConverter.problem(failure);
         if (isIdempotent && mayHaveStored && error.status() == UNAVAILABLE) {
             // A client that took the record for not stored would send it again with a new key.
-            return outcomeUnknown(
+            return HttpErrorConverter.outcomeUnknown(
                     error.message() + " An earlier try may have stored the record, so repeat the same request.");
         }
         return error;
@@ -114,7 +112,7 @@ public final class ProduceResults {
         long stored = storedCount();
         // Any other status would invite the sender to store these records a second time.
         if (cause.isPresent() && stored > 0 && !isIdempotent) {
-            return Optional.of(outcomeUnknown("The request has failed after it stored " + stored
+            return Optional.of(HttpErrorConverter.outcomeUnknown("The request has failed after it stored " + stored
                     + " of its records, so a retry stores those twice. "
                     + cause.get().message()));
         }
@@ -126,9 +124,5 @@ public final class ProduceResults {
         boolean isTooMany =
                 error.refusal().flatMap(KafkaErrorDetails::name).equals(Optional.of(ErrorName.TOO_MANY_RECORDS));
         return (error.status() == 413 && !isTooMany) || error.status() == 422;
-    }
-
-    private static HttpError outcomeUnknown(String message) {
-        return new HttpError(OUTCOME_UNKNOWN, message, Optional.of(BatchAppendResult.OUTCOME_UNKNOWN), Map.of());
     }
 }

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /** Turns the body and the attributes of one log record, resource or scope into plain JSON. Used by one thread. */
@@ -59,15 +61,21 @@ final class OtlpValues {
             reader.skipMessage();
             return NullNode.instance;
         }
-        JsonNode[] value = {NullNode.instance};
-        reader.readMessage(
-                OtlpField.OF_ANY_VALUE,
-                field -> value[0] = switch (field) {
-                    case ARRAY_VALUE -> readArray(depth + 1);
-                    case KVLIST_VALUE -> readObject(depth + 1);
-                    default -> reader.readScalar(field);
-                });
-        return value[0];
+        List<JsonNode> values = new ArrayList<>(1);
+        reader.readMessage(OtlpField.OF_ANY_VALUE, field -> {
+            // If a value has several fields, the last one counts, as in protobuf.
+            values.clear();
+            values.add(readField(field, depth));
+        });
+        return values.isEmpty() ? NullNode.instance : values.getFirst();
+    }
+
+    private JsonNode readField(OtlpField field, int depth) throws IOException {
+        return switch (field) {
+            case ARRAY_VALUE -> readArray(depth + 1);
+            case KVLIST_VALUE -> readObject(depth + 1);
+            default -> reader.readScalar(field);
+        };
     }
 
     private ArrayNode readArray(int depth) throws IOException {

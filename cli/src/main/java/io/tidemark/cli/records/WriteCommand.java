@@ -25,11 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -192,21 +190,28 @@ public final class WriteCommand implements Callable<Integer> {
 
     private int sendRest() {
         send();
-        // -K: is a usual way to give a separator, but -Keep is a word.
-        Stream<String> separators = format.separator.stream().filter(text -> text.matches("(?sU)\\w.*"));
-        Stream.of(
-                        headers.stream().map("-H"::concat),
-                        format.key.stream().map("-k"::concat),
-                        separators.map("-K"::concat))
-                .flatMap(Function.identity())
-                .filter(word -> written == 0
-                        && spec.commandLine().getParseResult().originalArgs().contains(word))
-                .forEach(word -> {
-                    String cure = ", and the input is empty. Put -- before a VALUE that begins with -";
-                    throw new ParameterException(spec.commandLine(), word + " is read as an option" + cure);
-                });
+        if (written == 0) {
+            requireNoValueReadAsOption();
+        }
         Output.of(spec).println(summary());
         return ExitCode.OK;
+    }
+
+    /** A VALUE such as -Keep is read as the option -K, and the command then finds no input. */
+    private void requireNoValueReadAsOption() {
+        List<String> suspects = new ArrayList<>();
+        headers.forEach(header -> suspects.add("-H" + header));
+        format.key.ifPresent(key -> suspects.add("-k" + key));
+        // -K: is a usual way to give a separator, but -Keep is a word.
+        format.separator.filter(text -> text.matches("(?sU)\\w.*")).ifPresent(text -> suspects.add("-K" + text));
+        for (String word : suspects) {
+            if (spec.commandLine().getParseResult().originalArgs().contains(word)) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        word + " is read as an option, and the input is empty."
+                                + " Put -- before a VALUE that begins with -");
+            }
+        }
     }
 
     private String summary() {
