@@ -150,7 +150,7 @@ export class Http {
         hasRenewed = true;
         continue;
       }
-      // With an idempotency key, some partitions may be written before a 503.
+      // An API of release 0.12.0 can store a part of a request with an idempotency key, and then respond with 503.
       const mayBePartial = repeatable && error.status === 503 && !NOTHING_STORED.includes(error.fields.error_code);
       error.mayHaveApplied = mayHaveApplied ||= error.mayHaveApplied || mayBePartial;
       const pause = askedPauseMs + pauseMs(attempt);

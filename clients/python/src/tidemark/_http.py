@@ -163,7 +163,7 @@ class Http:
                 has_renewed = True
                 continue
             is_undone = error._fields.get("error_code") in _NOTHING_STORED
-            # With an idempotency key, some partitions may be written before a 503.
+            # An API of release 0.12.0 can store a part of a request with an idempotency key, and then respond with 503.
             may_have_applied |= error._may_have_applied or (repeatable and error.status == 503 and not is_undone)
             error._may_have_applied = may_have_applied
             pause = asked_pause_s + pause_s(attempt)

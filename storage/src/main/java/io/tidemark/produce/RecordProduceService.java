@@ -238,12 +238,16 @@ public final class RecordProduceService {
         if (!batch.isDuplicate()) {
             return ResultOrError.of(Map.of());
         }
-        return PartitionErrorConverter.guard(
+        ResultOrError<Map<Long, EarlierRecord>> earlier = PartitionErrorConverter.guard(
                 batch.name(),
                 () -> ResultOrError.of(reader.read(
                                 batch.partition(),
                                 snapshot -> EarlierRecord.compare(snapshot, stored.baseOffset(), sent))
                         .orElse(Map.of())));
+        // The partition has a batch with this sequence, but any other error would say that nothing was stored.
+        return earlier instanceof ResultOrError.Failure<?>
+                ? ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN)
+                : earlier;
     }
 
     private static List<ResultOrError<RecordAppendResult>> refused(ProduceRecordsRequest request, String message) {

@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -126,6 +127,18 @@ final class IdempotencyKeyTest {
         assertThat(env.process(lossy).produceRecords(requestTo("0")))
                 .containsExactly(ResultOrError.of(new RecordAppendResult(0, 0, START_MS, false, false)));
         assertThat(lossy.triggered()).isTrue();
+    }
+
+    @Test
+    void storedBatchThatCannotBeReadBackHasAnUnknownOutcome() {
+        env.process().produceRecords(requestTo("0")).forEach(TopicEnvironment::value);
+        AtomicInteger calls = new AtomicInteger();
+        env.process(new FaultInjector().fail(_ -> calls.incrementAndGet() < 0)).produceRecords(requestTo("0"));
+        // The last call of a repeated request reads the stored batch, and the outage begins there.
+        FaultInjector outage = new FaultInjector().fail(_ -> calls.decrementAndGet() <= 0);
+
+        assertThat(env.process(outage).produceRecords(requestTo("0")))
+                .containsExactly(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
     }
 
     @Test

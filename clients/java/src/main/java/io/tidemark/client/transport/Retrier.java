@@ -169,7 +169,7 @@ public final class Retrier {
         }
         int status = answer.status();
         boolean isOwn = text.contains("\"error_code\"");
-        // With an idempotency key, some partitions may be written before a 503.
+        // An API of release 0.12.0 can store a part of a request with an idempotency key, and then respond with 503.
         boolean mayBePartial =
                 request.isRepeatable() && !NOTHING_STORED.matcher(text).find();
         // A gateway also answers 503 when it stops waiting for a function that goes on.
