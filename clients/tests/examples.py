@@ -495,6 +495,16 @@ def run_outbox(root):
         count += (more := add_rows(choices.randrange(1, 2000)))
         run_until_at_most(more - 1, choices.random() / 50)
     run_until_at_most(0, 0)
+
+    # The relay stops at a row that is too large. It continues when the user has corrected that row, as the guide says.
+    count += add_rows(100)
+    with db:
+        db.execute("UPDATE outbox SET value = hex(zeroblob(1000000)) WHERE value = ?", [str(count - 20)])
+    failed = subprocess.run(command("python", "outbox_relay"), check=False, timeout=600, capture_output=True, text=True)
+    assert "max.message.bytes" in failed.stderr, failed.stderr
+    with db:
+        db.execute("UPDATE outbox SET value = ? WHERE length(value) > 1000", [str(count - 20)])
+    run_until_at_most(0, 0)
     db.close()
 
     stored = sorted(stored_in("shop-events"), key=lambda each: (each["key"]["data"], each["offset"]))
