@@ -8,10 +8,13 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The time zone of this machine. If {@code TZ} is not a name that Java knows, Java takes one offset from GMT for the
@@ -19,11 +22,10 @@ import java.util.regex.Pattern;
  */
 public final class MachineZone {
     /** In POSIX, the offset is what must be added to get UTC. So JST-9 is nine hours ahead of UTC. */
-    private static final Pattern POSIX_OFFSET =
+    static final Pattern POSIX_OFFSET =
             Pattern.compile("(?:[A-Za-z]{3,}|<[-+\\w]+>)([-+]?)(\\d{1,2})(?::(\\d\\d))?(?::(\\d\\d))?");
 
     private static final Pattern NAME_IN_PATH = Pattern.compile(".*/zoneinfo[^/]*/(?:posix/|right/)?(.+)");
-    private static final Path DATABASE = Path.of("/usr/share/zoneinfo");
     private static final int MAX_LINKS = 40;
 
     private static final String VARIABLE = System.getenv().getOrDefault("TZ", "");
@@ -44,26 +46,29 @@ public final class MachineZone {
 
     private static Optional<ZoneId> find() {
         ZoneId ofJava = ZoneId.systemDefault();
-        return VARIABLE.isEmpty() || !ofJava.getId().startsWith("GMT") ? Optional.of(ofJava) : of(VARIABLE, DATABASE);
+        return VARIABLE.isEmpty() || !ofJava.getId().startsWith("GMT") ? Optional.of(ofJava) : of(VARIABLE);
     }
 
-    /** @param database the directory with the file of each time zone */
-    static Optional<ZoneId> of(String variable, Path database) {
+    static Optional<ZoneId> of(String variable) {
         String value = variable.replaceFirst("^:", "");
         try {
             if (value.startsWith("/")) {
-                return ofFile(Path.of(value), database);
+                return ofFile(Path.of(value));
             }
             Matcher posix = POSIX_OFFSET.matcher(value);
             if (posix.matches()) {
-                int seconds = number(posix, 2) * 3_600 + number(posix, 3) * 60 + number(posix, 4);
-                int ahead = posix.group(1).equals("-") ? seconds : -seconds;
-                return Optional.of(ZoneId.ofOffset("GMT", ZoneOffset.ofTotalSeconds(ahead)));
+                return Optional.of(ZoneId.ofOffset("GMT", offsetOf(posix)));
             }
             return value.isEmpty() ? Optional.of(ZoneOffset.UTC) : named(value);
         } catch (DateTimeException | IOException | UncheckedIOException _) {
             return Optional.empty();
         }
+    }
+
+    /** Takes a match of {@link #POSIX_OFFSET}. */
+    static ZoneOffset offsetOf(Matcher posix) {
+        int seconds = number(posix, 2) * 3_600 + number(posix, 3) * 60 + number(posix, 4);
+        return ZoneOffset.ofTotalSeconds(posix.group(1).equals("-") ? seconds : -seconds);
     }
 
     private static int number(Matcher match, int group) {
@@ -76,36 +81,38 @@ public final class MachineZone {
         return isKnown ? Optional.of(ZoneNames.find(name)) : Optional.empty();
     }
 
-    private static Optional<ZoneId> ofFile(Path file, Path database) throws IOException {
+    /** The content counts more than the name, because a container can mount the file of its host over any other. */
+    private static Optional<ZoneId> ofFile(Path file) throws IOException {
+        Optional<ZoneId> named = namedByPath(file);
+        if (Files.notExists(file) && named.isEmpty() && file.endsWith("etc/localtime")) {
+            // A container without time zone data is in UTC.
+            return Optional.of(ZoneOffset.UTC);
+        }
+        Optional<ZoneFile> content = ZoneFile.read(file);
+        if (content.isEmpty()) {
+            return named;
+        }
+        List<ZoneId> candidates = new ArrayList<>();
+        named.ifPresent(candidates::add);
+        candidates.add(ZoneId.of("UTC"));
+        Stream<ZoneId> all = ZoneId.getAvailableZoneIds().stream().sorted().map(ZoneId::of);
+        // No zone fits if Java has another version of the time zone database than the system.
+        return Stream.concat(candidates.stream(), all)
+                .filter(content.get()::fits)
+                .findFirst()
+                .or(() -> named);
+    }
+
+    /** Returns the zone that the path names, or one of the links that it leads through. */
+    private static Optional<ZoneId> namedByPath(Path file) throws IOException {
         Path target = file;
         for (int links = 0; links < MAX_LINKS; links++) {
             Matcher name = NAME_IN_PATH.matcher(target.toString());
             Optional<ZoneId> zone = name.matches() ? named(name.group(1)) : Optional.empty();
-            if (zone.isPresent()) {
+            if (zone.isPresent() || !Files.isSymbolicLink(target)) {
                 return zone;
             }
-            if (!Files.isSymbolicLink(target)) {
-                break;
-            }
             target = target.resolveSibling(Files.readSymbolicLink(target));
-        }
-        if (Files.notExists(file) && file.endsWith("etc/localtime")) {
-            // A container without time zone data is in UTC.
-            return Optional.of(ZoneOffset.UTC);
-        }
-        return ofCopy(file, database);
-    }
-
-    /** The file can be a copy, as it is if a container mounts that of its host. */
-    private static Optional<ZoneId> ofCopy(Path file, Path database) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            return Optional.empty();
-        }
-        for (String name : ZoneId.getAvailableZoneIds().stream().sorted().toList()) {
-            Path original = database.resolve(name);
-            if (Files.isRegularFile(original) && Files.mismatch(original, file) < 0) {
-                return Optional.of(ZoneId.of(name));
-            }
         }
         return Optional.empty();
     }

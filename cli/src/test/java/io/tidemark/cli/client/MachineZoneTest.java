@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.zone.ZoneRules;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MachineZoneTest {
+    private static final Path DATABASE = Path.of("/usr/share/zoneinfo");
+    private static final Instant END = Instant.parse("2040-01-01T00:00:00Z");
+
     @TempDir
     Path directory;
 
@@ -31,13 +39,13 @@ class MachineZoneTest {
         "/usr/share/zoneinfo/posix/Asia/Tokyo, Asia/Tokyo"
     })
     void valueMeansWhatItMeansToOtherPrograms(String variable, String expected) {
-        assertThat(MachineZone.of(variable, directory)).contains(ZoneId.of(expected));
+        assertThat(MachineZone.of(variable)).contains(ZoneId.of(expected));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Europe/Berln", "CET-1CEST", "CET-1CEST,M3.5.0,M10.5.0/3", "+02:00", "GMT+25", "/no/file"})
     void unknownValueGivesNoZone(String variable) {
-        assertThat(MachineZone.of(variable, directory)).isEmpty();
+        assertThat(MachineZone.of(variable)).isEmpty();
     }
 
     @Test
@@ -45,24 +53,39 @@ class MachineZoneTest {
         Files.createSymbolicLink(directory.resolve("other"), Path.of("../share/zoneinfo/Europe/Oslo"));
         Path link = Files.createSymbolicLink(directory.resolve("localtime"), Path.of("other"));
 
-        assertThat(MachineZone.of(":" + link, directory)).contains(ZoneId.of("Europe/Oslo"));
+        assertThat(MachineZone.of(":" + link)).contains(ZoneId.of("Europe/Oslo"));
     }
 
-    @Test
-    void copyIsFoundByItsContent() throws IOException {
-        Path asia = Files.createDirectory(directory.resolve("Asia"));
-        Files.writeString(asia.resolve("Seoul"), "one");
-        Files.writeString(asia.resolve("Tokyo"), "two");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"UTC", "Europe/Berlin", "Europe/London", "Asia/Kolkata", "America/New_York", "America/Sao_Paulo"
+            })
+    void copyIsFoundByItsOffsetsAlsoIfItIsMountedOverTheFileOfAnotherZone(String name) throws IOException {
+        Path target = Files.createDirectories(directory.resolve("zoneinfo/Etc")).resolve("UTC");
+        Files.copy(DATABASE.resolve(name), target);
+        Path link = Files.createSymbolicLink(directory.resolve("localtime"), target);
+        Path copy = Files.copy(target, directory.resolve("copy"));
 
-        assertThat(MachineZone.of(":" + Files.writeString(directory.resolve("copy"), "two"), directory))
-                .contains(ZoneId.of("Asia/Tokyo"));
-        assertThat(MachineZone.of(":" + Files.writeString(directory.resolve("odd"), "six"), directory))
+        for (Path file : List.of(link, copy)) {
+            ZoneRules found = MachineZone.of(":" + file).orElseThrow().getRules();
+            for (Instant day = Instant.EPOCH; day.isBefore(END); day = day.plus(Duration.ofDays(5))) {
+                assertThat(found.getOffset(day))
+                        .isEqualTo(ZoneId.of(name).getRules().getOffset(day));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 50, 500})
+    void damagedFileGivesNoZone(int bytes) throws IOException {
+        byte[] start = Arrays.copyOf(Files.readAllBytes(DATABASE.resolve("Europe/Berlin")), bytes);
+
+        assertThat(MachineZone.of(":" + Files.write(directory.resolve("odd"), start)))
                 .isEmpty();
     }
 
     @Test
     void containerWithoutLocaltimeIsInUtc() {
-        assertThat(MachineZone.of(":" + directory.resolve("etc/localtime"), directory))
-                .contains(ZoneOffset.UTC);
+        assertThat(MachineZone.of(":" + directory.resolve("etc/localtime"))).contains(ZoneOffset.UTC);
     }
 }
