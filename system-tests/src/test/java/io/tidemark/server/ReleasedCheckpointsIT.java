@@ -97,6 +97,20 @@ final class ReleasedCheckpointsIT {
 
     @ParameterizedTest
     @Nightly
+    @CsvSource({"Error: db timeout, 1100", "2024-05-20 10:00:00 starting migration, 1"})
+    void jsonLinesContinueWhateverTheirSkippedTextWas(String line, int count) throws Exception {
+        String text = (line + "\n").repeat(count).strip();
+        append(json(1), text, json(2));
+        load(old, "--skip-bad");
+        append(text, json(3));
+
+        load(Release.today(), "--skip-bad");
+
+        assertThat(String.join("\n", values())).isEqualTo(String.join("\n", json(1), json(2), text, json(3)));
+    }
+
+    @ParameterizedTest
+    @Nightly
     @ValueSource(strings = {"2062-01-01T00:00:00Z", "2903299200000"})
     void followedLogWithALineFarAheadContinues(String wrongTime) throws Exception {
         file = Path.of("-");
@@ -123,6 +137,7 @@ final class ReleasedCheckpointsIT {
             --format=csv ; "a"     ; 5" b   ; 5" b
             --zone=UTC   ; "open   ; close" ; close"
             --zone=UTC   ; plain   ; "b"    ; b
+            --zone=UTC   ; plain   ; "open  ; "open
             """)
     void fileWithTabsKeepsItsFirstReading(String firstOption, String loaded, String appended, String stored)
             throws Exception {

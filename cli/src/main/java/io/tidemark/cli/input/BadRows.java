@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -38,12 +39,10 @@ final class BadRows {
     /** Whether the pass has left out the header or the byte order mark of a further file, which was joined to the first. */
     boolean isJoined;
 
-    private final long earlierLines;
-    private boolean hasAppliedNewerRule;
+    private boolean isReadingText;
 
     BadRows(InputOptions options) {
         this.keepsMarks = options.loadedUnfiltered > 0;
-        this.earlierLines = options.earlierLines;
         this.skips = options.leavesOutBadRows();
         this.isSettled = options.decision.isPresent();
     }
@@ -57,17 +56,26 @@ final class BadRows {
         return isSettled && !skips;
     }
 
-    /**
-     * Returns whether to read a line that release 0.12.0 took for a bad row. If that release has loaded the file beyond
-     * this line, its checkpoints know the file only with the old reading.
-     */
-    boolean appliesNewerRule(long line) {
-        hasAppliedNewerRule |= line > earlierLines;
-        return line > earlierLines;
+    /** Reads a line of text among JSON lines. A doubt about its time is only a warning, as in a followed log. */
+    <T> T despiteDoubts(Supplier<T> reading) {
+        isReadingText = true;
+        try {
+            return reading.get();
+        } finally {
+            isReadingText = false;
+        }
     }
 
-    boolean hasAppliedNewerRule() {
-        return hasAppliedNewerRule;
+    /** Returns the line of a followed log with U+FFFD in place of the bytes that its encoding does not allow. */
+    String decoded(long number, String line) {
+        if (!keepsAsText() || line.indexOf(FileText.UNDECODABLE) < 0) {
+            return line;
+        }
+        doubt(new InputException(
+                number,
+                "some bytes are not in the encoding of the file, and are stored as U+FFFD. If the log has another"
+                        + " encoding, name it, such as --encoding windows-1252."));
+        return line.replace(FileText.UNDECODABLE, '\uFFFD');
     }
 
     long count() {
@@ -129,10 +137,11 @@ final class BadRows {
 
     /** Throws unless the format is settled. Anybody who can write to a log can cause doubts, so not all are named. */
     void doubt(InputException doubt) {
-        if (!isSettled) {
+        if (!isSettled && !isReadingText) {
             throw doubt;
         }
-        String warning = doubt.getMessage() + " The feed goes on as it began.";
+        String warning =
+                doubt.getMessage() + (isSettled ? " The feed goes on as it began." : " The line is stored as text.");
         firstDoubt = doubts++ == 0 ? warning : firstDoubt;
         long unreported = doubts - knownDoubts;
         if (unreported > 0 && (unreported <= MAX_EXPLAINED || doubts % MAX_NAMED == 0)) {
@@ -140,9 +149,9 @@ final class BadRows {
         }
     }
 
-    /** Throws if the text has bytes that its encoding does not allow. Without --skip-bad, they never get this far. */
+    /** Throws if the text has bytes that its encoding does not allow. A strict pass never gets this far with them. */
     void requireText(long line, String text) {
-        if (skips && text.indexOf(FileText.UNDECODABLE) >= 0) {
+        if ((skips || isSettled) && text.indexOf(FileText.UNDECODABLE) >= 0) {
             throw new BadRow(
                     line,
                     "the row is not in the encoding of the file. Is it another one, such as --encoding windows-1252?");

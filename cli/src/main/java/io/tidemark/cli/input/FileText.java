@@ -18,6 +18,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.commons.io.input.BOMInputStream;
 
@@ -43,6 +44,8 @@ final class FileText extends Reader {
     private final Reader text;
     private final Charset encoding;
     private final boolean passesUndecodable;
+    private final boolean isSettled;
+    private final boolean isFollowed;
     private long line = 1;
     private boolean isAfterCarriageReturn;
     private boolean hasEnded;
@@ -51,13 +54,15 @@ final class FileText extends Reader {
     private int separator = -1;
     private long separators;
 
-    private FileText(Reader text, Charset encoding, boolean passesUndecodable) {
+    private FileText(Reader text, Charset encoding, InputOptions options) {
         this.text = text;
         this.encoding = encoding;
-        this.passesUndecodable = passesUndecodable;
+        this.isSettled = options.decision.isPresent();
+        this.isFollowed = options.isFollowed;
+        this.passesUndecodable = options.leavesOutBadRows() || isSettled;
     }
 
-    /** With --skip-bad, the text can have {@link #UNDECODABLE}, so that only its row is refused. */
+    /** With --skip-bad and in a followed file, the text can have {@link #UNDECODABLE}, which concerns only its row. */
     static FileText open(InputStream file, InputOptions options) throws IOException {
         InputStream bytes = new BufferedInputStream(file, BUFFER_BYTES);
         try {
@@ -73,7 +78,7 @@ final class FileText extends Reader {
             if (text.read() != BYTE_ORDER_MARK) {
                 text.reset();
             }
-            return new FileText(text, encoding, options.leavesOutBadRows());
+            return new FileText(text, encoding, options);
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;
@@ -109,6 +114,11 @@ final class FileText extends Reader {
         byte[] first = bytes.readNBytes(MARK_BYTES);
         bytes.reset();
         return first;
+    }
+
+    /** @param isLog whether the file is a log, as far as the parser knows */
+    BufferedReader lines(BooleanSupplier isLog) {
+        return new BufferedReader(isFollowed ? new LineBreaker(this, isLog) : this);
     }
 
     /** Notes that a new record begins, so that the limit for one record counts from here. */
@@ -151,15 +161,23 @@ final class FileText extends Reader {
     /** Counts the lines, and refuses what is not text. A search in a string is much faster than a loop. */
     private void check(String chunk) {
         int undecodable = passesUndecodable ? -1 : chunk.indexOf(UNDECODABLE);
-        // Zero bytes after the first line are data, as in a log after a crash.
-        if (line == 1
-                && (chunk.split("[\r\n]", 2)[0].indexOf(0) >= 0 || kindsOfControls(chunk) > MAX_KINDS_OF_CONTROLS)) {
+        if (line == 1 && isBinary(chunk)) {
             throw notText();
         }
         countLines(undecodable < 0 ? chunk : chunk.substring(0, undecodable));
         if (undecodable >= 0) {
             throw notText();
         }
+    }
+
+    /** Below the first line, zero bytes are data, as after a crash, and a followed log can have any bytes. */
+    private boolean isBinary(String firstChunk) {
+        String firstLine = firstChunk.split("[\r\n]", 2)[0];
+        if (firstLine.indexOf(0) >= 0) {
+            return true;
+        }
+        boolean continuesAsText = isSettled && firstLine.indexOf(UNDECODABLE) < 0;
+        return !continuesAsText && kindsOfControls(firstChunk) > MAX_KINDS_OF_CONTROLS;
     }
 
     /** A line ends with CR, LF or both, as it does for the parsers. A chunk can end between the two. */
@@ -180,7 +198,7 @@ final class FileText extends Reader {
     }
 
     private InputException notText() {
-        return new InputException.RefusedRow(
+        return new InputException.NotText(
                 line,
                 "this is not " + encoding + " text, gzip or zstd. Unpack or export it, or name its encoding, such as"
                         + " --encoding windows-1252 or --encoding UTF-16LE.");

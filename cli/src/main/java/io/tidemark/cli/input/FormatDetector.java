@@ -1,5 +1,9 @@
 package io.tidemark.cli.input;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -10,7 +14,9 @@ final class FormatDetector {
 
     private FormatDetector() {}
 
-    static InputFormat detect(String fileName, String beginning, InputOptions options, TimeSpellings spellings) {
+    /** @param needsObjects whether each record must be a JSON object, as it must for a schema */
+    static InputFormat detect(
+            String fileName, String beginning, InputOptions options, TimeSpellings spellings, boolean needsObjects) {
         if (options.format.isPresent()) {
             return options.format.get();
         }
@@ -21,18 +27,26 @@ final class FormatDetector {
                 beginning.lines().filter(line -> !line.isBlank()).findFirst().orElse("");
         if (options.records.isPresent()
                 || JsonEnvelope.isCloudTrail(beginning)
-                || JSON_ARRAY.matcher(beginning).lookingAt()) {
+                || (JSON_ARRAY.matcher(beginning).lookingAt() && !options.isSettledLog())) {
             return InputFormat.JSON;
         }
         if (firstLine.strip().startsWith("{")) {
             // With --skip-bad, the first line can be a bad one.
             boolean hasLines = isJsonLine(firstLine.strip())
                     || (options.leavesOutBadRows() && beginning.lines().limit(3).anyMatch(FormatDetector::isJsonLine));
+            boolean skipsFirstLine = hasLines && options.leavesOutBadRows();
+            if (!needsObjects && !skipsFirstLine && beginsWithBanner(beginning.stripLeading(), options, spellings)) {
+                return InputFormat.LOG;
+            }
             return hasLines ? InputFormat.JSONL : InputFormat.JSON;
         }
         String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.(gz|zstd?))?$", "");
         if (name.matches(".*\\.(?:jsonl|ndjson)") && beginning.lines().limit(3).anyMatch(FormatDetector::isJsonLine)) {
             return InputFormat.JSONL;
+        }
+        if (options.isSettledLog()) {
+            // A later file can begin with a stack trace, whose tabs make it look like a table.
+            return InputFormat.LOG;
         }
         InputFormat table = tableFormat(name, beginning);
         if (name.endsWith(".csv") || name.endsWith(".tsv") || !options.columns.isEmpty()) {
@@ -41,6 +55,50 @@ final class FormatDetector {
         return name.endsWith(".log") || isLog(beginning, table, new LogLayout(beginning, options, spellings, false))
                 ? InputFormat.LOG
                 : table;
+    }
+
+    /**
+     * Returns whether a text that begins with a brace is a log whose service has first printed something else, such as
+     * its configuration. Unless the file is followed, JSON that is broken or has no time is a bad row.
+     */
+    private static boolean beginsWithBanner(String text, InputOptions options, TimeSpellings spellings) {
+        if (!options.isFollowed && JsonRecordParser.beginsLikeObject(text)) {
+            return false;
+        }
+        int end;
+        try (JsonParser parser = JsonRecordParser.JSON.createParser(text)) {
+            parser.nextToken();
+            parser.skipChildren();
+            end = (int) parser.currentLocation().getCharOffset();
+            if (isRowOfJson(text.substring(0, end), options, spellings)) {
+                return false;
+            }
+        } catch (JsonProcessingException e) {
+            end = e.getLocation() == null
+                    ? text.length()
+                    : (int) e.getLocation().getCharOffset();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (options.isSettledLog()) {
+            // If the text has no line end, it is the beginning of a very long line.
+            return text.contains("\n");
+        }
+        String rest = text.substring(Math.clamp(end, 0, text.length()));
+        return !new LogLayout(rest, options, spellings, true).timedLines().isEmpty();
+    }
+
+    /** Returns whether a file of JSON would store the object as a record, or skip it. */
+    private static boolean isRowOfJson(String object, InputOptions options, TimeSpellings spellings) {
+        return options.leavesOutBadRows()
+                || options.asksForNow()
+                || JsonRecordParser.fieldsOf(object)
+                        .filter(ExportedRecord::isOne)
+                        .isPresent()
+                || new LogLayout("", options, spellings, true)
+                        .places()
+                        .find(object)
+                        .isPresent();
     }
 
     private static boolean isJsonLine(String line) {

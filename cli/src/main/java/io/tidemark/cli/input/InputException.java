@@ -40,6 +40,15 @@ public class InputException extends RuntimeException {
         }
     }
 
+    /** Thrown if a file has bytes that its encoding does not allow, or is not text at all. */
+    public static final class NotText extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        NotText(long line, String problem) {
+            super(line, problem);
+        }
+    }
+
     /** Thrown if a table was joined with one that has another first row. */
     public static final class OtherFile extends InputException {
         private static final long serialVersionUID = 1L;

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * file. It keeps the records in the spool if there is space, and else parses them in each pass.
  */
 public final class InputFile {
-    private static final int SAMPLE_CHARS = 1 << 18;
+    /** So much of its beginning decides on the format of a file. */
+    public static final int SAMPLE_CHARS = 1 << 18;
 
     private final Source source;
     private final Reading reading;
@@ -44,8 +45,9 @@ public final class InputFile {
                 Spool spool,
                 Consumer<InputRecord> progress) {
             String beginning = InputFile.beginning(file, options);
-            InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings(options, clock));
             Optional<String> option = schemas.flatMap(SchemaStep::optionForJson);
+            InputFormat format = FormatDetector.detect(
+                    file.name(), beginning, options, spellings(options, clock), option.isPresent());
             if (option.isPresent()
                     && format != InputFormat.JSON
                     && format != InputFormat.JSONL
@@ -57,17 +59,25 @@ public final class InputFile {
     }
 
     /** The state of one reading of the file, from its start. */
-    private record Pass(TimeParser times, BadRows badRows, TimeAndKeyFields fields, RecordParser parser) {
+    private record Pass(
+            TimeParser times,
+            BadRows badRows,
+            TimeAndKeyFields fields,
+            Release012Lines oldLines,
+            TextAmongObjects text,
+            RecordParser parser) {
         /** The last argument is false if an earlier pass has checked all records that this one gets. */
         static Pass of(Source source, InputOptions options, Reading reading, boolean checksRecords) {
             BadRows badRows = new BadRows(options);
-            TimeParser times = new TimeParser(options, source.clock(), reading, source.above(), badRows);
+            Release012Lines oldLines = new Release012Lines(options);
+            TimeParser times = new TimeParser(options, source.clock(), reading, source.above(), badRows, oldLines);
             // In a feed, a doubt joins a line of a log to its record. So each pass must raise it.
             TimeAndKeyFields fields = new TimeAndKeyFields(
                     options,
                     times,
                     badRows,
                     checksRecords || source.format() == InputFormat.LOG || options.decision.isPresent());
+            TextAmongObjects text = new TextAmongObjects(options, times, fields, badRows, oldLines);
             String beginning = source.beginning();
             RecordParser parser = switch (source.format()) {
                 case CSV, TSV ->
@@ -80,11 +90,10 @@ public final class InputFile {
                             source.schemas(),
                             badRows,
                             options.loadedUnfiltered,
-                            new TextAmongObjects(
-                                    first -> LogParser.ofTextBelow(first, options, times, fields, badRows), badRows));
+                            text);
                 case LOG -> LogParser.ofFile(beginning, options, times, fields, badRows);
             };
-            return new Pass(times, badRows, fields, parser);
+            return new Pass(times, badRows, fields, oldLines, text, parser);
         }
     }
 
@@ -177,12 +186,16 @@ public final class InputFile {
     public Decision decision() {
         TimeParser times = firstPass.times();
         return new Decision(
-                firstPass.fields().foundField(),
+                firstPass
+                        .fields()
+                        .foundField()
+                        .or(() -> source.options().decision.flatMap(Decision::timeField)),
                 times.isOrderProven()
                         ? Optional.of(reading.isDayFirst())
                         : source.options().decision.flatMap(Decision::isDayFirst),
                 times.spellings().zones().expectsZones(),
-                times.hasDatesAlone());
+                times.hasDatesAlone(),
+                acceptsText());
     }
 
     /** Returns the text of the first time, if the times have no year or no date. */
@@ -191,7 +204,7 @@ public final class InputFile {
     }
 
     public boolean usesMachineZone() {
-        return firstPass.times().usedMachineZone();
+        return firstPass.times().usedMachineZone() || firstPass.text().usedMachineZone();
     }
 
     /** Returns whether the last line was cut off before the end of its time. */
@@ -210,13 +223,23 @@ public final class InputFile {
     }
 
     /** Returns whether it has read a line that release 0.12.0 took for a bad row. */
-    public boolean needsNewerRule() {
-        return firstPass.badRows().hasAppliedNewerRule();
+    public boolean differsFromRelease012() {
+        return firstPass.oldLines().hasNewRecord();
+    }
+
+    /** Returns how many rows --skip-bad has left out. */
+    public long skippedRows() {
+        return firstPass.badRows().count();
     }
 
     /** Returns whether cells between tabs were read with the quoting of CSV, although no option says so. */
     public boolean hasQuotedCellsBetweenTabs() {
         return firstPass.parser() instanceof TableParser table && table.hasQuotedCellsBetweenTabs();
+    }
+
+    /** Returns whether a quote between tabs opens a cell that would swallow whole rows. */
+    public boolean hasStrayQuote() {
+        return firstPass.parser() instanceof TableParser table && table.hasStrayQuote();
     }
 
     /** Returns whether an appended line of text can belong to the last record. */

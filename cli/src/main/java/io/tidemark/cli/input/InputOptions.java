@@ -123,19 +123,48 @@ public final class InputOptions implements Cloneable {
     /** Among so many first records, aborted ones and repeated headers stay. An earlier release has loaded them. */
     long loadedUnfiltered;
 
-    /** So many first lines are read as release 0.12.0 has loaded them. See {@link BadRows#appliesNewerRule}. */
-    long earlierLines;
+    /** So many first lines are read as release 0.12.0 has loaded them. See {@link Release012Lines}. */
+    long release012Lines;
 
     boolean isFollowed;
 
-    public InputOptions withEarlierLines(long lines) {
+    /** Whether a followed file will get no more lines, so that no record must wait for them. */
+    boolean hasEnded;
+
+    /** Whether the file was loaded before, so that no quote between its tabs may refuse it. See {@link TabRows}. */
+    boolean keepsStrayQuotes;
+
+    public InputOptions ended() {
         InputOptions copy = copy();
-        copy.earlierLines = lines;
+        copy.hasEnded = true;
         return copy;
     }
 
-    public long earlierLines() {
-        return earlierLines;
+    public InputOptions keepingStrayQuotes() {
+        InputOptions copy = copy();
+        copy.keepsStrayQuotes = true;
+        return copy;
+    }
+
+    public InputOptions skippingBadRows() {
+        InputOptions copy = copy();
+        copy.skipsBad = true;
+        return copy;
+    }
+
+    /** Returns whether the first lines of a followed file, or of its predecessor, have shown that it is a log. */
+    boolean isSettledLog() {
+        return decision.filter(Decision::isLog).isPresent();
+    }
+
+    public InputOptions withRelease012Lines(long lines) {
+        InputOptions copy = copy();
+        copy.release012Lines = lines;
+        return copy;
+    }
+
+    public long release012Lines() {
+        return release012Lines;
     }
 
     public InputOptions withFormat(InputFormat other) {

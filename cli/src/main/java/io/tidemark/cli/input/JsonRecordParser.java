@@ -98,15 +98,18 @@ final class JsonRecordParser implements RecordParser {
     }
 
     private void parseLines(FileText text, Consumer<InputRecord> records) throws IOException {
-        BufferedReader lines = new BufferedReader(text);
+        BufferedReader lines = text.lines(this::acceptsText);
         long number = 0;
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            line = badRows.unmarked(line);
             number++;
+            line = badRows.unmarked(line);
+            if (acceptsText()) {
+                line = badRows.decoded(number, line);
+            }
             if (!line.isBlank()) {
                 takeLine(number, line, text.hasEnded(), records);
             }
-            if (banner.isEmpty() && !otherLines.isOpen()) {
+            if (banner.isEmpty()) {
                 text.beginRecord(number + 1);
             }
         }
@@ -114,12 +117,13 @@ final class JsonRecordParser implements RecordParser {
         otherLines.finish(records);
     }
 
-    /** A line without an end that begins with a brace can still become a JSON line, so it is never text. */
     private void takeLine(long number, String line, boolean lacksEnd, Consumer<InputRecord> records)
             throws IOException {
         String json = line.strip();
-        boolean mayBeText = acceptsText() && !(json.startsWith("{") && (lacksEnd || !otherLines.hasObject()));
-        if (mayBeText && !beginsLikeObject(json)) {
+        // A line without an end can still become a JSON line. And if the first ones are bad, the user must correct
+        // them.
+        boolean mustBeJson = json.startsWith("{") && (lacksEnd || !otherLines.hasObject());
+        if (acceptsText() && !mustBeJson && !beginsLikeObject(json)) {
             takeText(number, line, records);
             return;
         }
@@ -128,7 +132,8 @@ final class JsonRecordParser implements RecordParser {
             record = encodedRecord(number, json);
         } catch (BadRow e) {
             boolean isInsideText = otherLines.isOpen() && Character.isWhitespace(line.charAt(0));
-            if (mayBeText && acceptsText() && (isInsideText || badRows.keepsAsText())) {
+            // The bad line itself may have shown that the file is an export, which accepts no text.
+            if (acceptsText() && !mustBeJson && (isInsideText || badRows.keepsAsText())) {
                 takeText(number, line, records);
             } else {
                 badRows.add(e);

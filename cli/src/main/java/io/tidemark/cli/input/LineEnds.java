@@ -7,7 +7,7 @@ import java.util.Optional;
 public final class LineEnds {
     private static final int STEP_BYTES = 1 << 16;
 
-    /** No record is this long, so the search can stop here. */
+    /** Only a followed log can have such a long line, so the search can stop here in other files. */
     private static final int MAX_LINE_BYTES = 16 << 20;
 
     private LineEnds() {}
@@ -25,7 +25,7 @@ public final class LineEnds {
         Charset encoding = FileText.encoding(file.readAt(0, FileText.MARK_BYTES), options);
         int width = encoding.name().contains("UTF-32") ? 4 : encoding.name().contains("UTF-16") ? 2 : 1;
         for (long end = file.size() - file.size() % width; end > 0; end -= STEP_BYTES) {
-            if (file.size() - end > MAX_LINE_BYTES) {
+            if (file.size() - end > MAX_LINE_BYTES && !options.isFollowed) {
                 return file.size();
             }
             long start = Math.max(0, end - STEP_BYTES);

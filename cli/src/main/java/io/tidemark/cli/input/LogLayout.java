@@ -80,10 +80,17 @@ final class LogLayout {
         this.hashMarksHeader = !hasRecordsWithHash(timed, rows, options);
         List<String> all = hashMarksHeader ? rows : timed;
         List<String> settled = all.stream()
-                .filter(line ->
-                        !options.isNewToFeed(places.find(line).orElseThrow().time()))
+                .filter(line -> canBeginRecord(places.find(line).orElseThrow().time(), options))
                 .toList();
         this.timedLines = settled.stream().anyMatch(line -> style(line).place() != Place.AFTER_LABEL) ? settled : all;
+    }
+
+    /** A later file of a followed log can begin with a quoted line whose time the options cannot read. */
+    private static boolean canBeginRecord(WrittenTime time, InputOptions options) {
+        boolean lacksYear = time instanceof Calendar date
+                && date.year() == Calendar.NO_YEAR
+                && options.start().isEmpty();
+        return !options.isNewToFeed(time) && !(options.isSettledLog() && lacksYear);
     }
 
     /** Lines with # and a time can be the records themselves, as in MySQL's log of slow queries. */

@@ -4,6 +4,7 @@ import io.tidemark.cli.input.InputException.BadRow;
 import io.tidemark.cli.input.LinePlaces.Found;
 import io.tidemark.cli.input.LinePlaces.Place;
 import io.tidemark.common.Bytes;
+import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.NewRecord;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -23,7 +24,10 @@ import java.util.function.Consumer;
 final class LogParser implements RecordParser {
     private static final int MAX_JOINED_LINES = 1_000;
 
-    /** More unclear times in a row are no accident: a feed would join all its further lines. */
+    /** Further lines begin a new entry. No release has loaded a longer one, so this changes no hash in a checkpoint. */
+    private static final long MAX_ENTRY_CHARS = ProduceLimits.MAX_RECORD_BYTES;
+
+    /** If more of the log's own times in a row are unclear, a followed log would join all its further lines. */
     private static final int MAX_UNCLEAR_TIMES = 10;
 
     private final InputOptions options;
@@ -34,6 +38,10 @@ final class LogParser implements RecordParser {
     private final RecordStarts starts;
     private final TextBesideTime beside;
     private final Optional<TrialOfLog> trial;
+
+    /** Whether this parser gets only the text of a file of JSON lines. */
+    private final boolean hasOnlyText;
+
     private final StringBuilder value = new StringBuilder();
     private Optional<Bytes> key = Optional.empty();
 
@@ -42,6 +50,7 @@ final class LogParser implements RecordParser {
 
     private long lastLine;
     private long timestampMs;
+    private boolean hasOwnTime;
     private boolean isInBadRow;
     private boolean isBelowObject;
     private boolean hasSeenField;
@@ -64,18 +73,24 @@ final class LogParser implements RecordParser {
                 .zones()
                 .expectZones(options.asksFor(InputOptions.OtherTimes.SPLIT)
                         || options.decision.map(Decision::hasZones).orElseGet(layout::hasZones));
-        return new LogParser(layout, options, times, fields, badRows);
+        return new LogParser(layout, options, times, fields, badRows, false);
     }
 
-    /** Returns the parser for the text in a file of JSON lines. It does not change how their times are read. */
+    /** Returns the parser for the text in a file of JSON lines. */
     static LogParser ofTextBelow(
             String objectLine, InputOptions options, TimeParser times, TimeAndKeyFields fields, BadRows badRows) {
         return new LogParser(
-                new LogLayout(objectLine, options, times.spellings(), true), options, times, fields, badRows);
+                new LogLayout(objectLine, options, times.spellings(), true), options, times, fields, badRows, true);
     }
 
     private LogParser(
-            LogLayout layout, InputOptions options, TimeParser times, TimeAndKeyFields fields, BadRows badRows) {
+            LogLayout layout,
+            InputOptions options,
+            TimeParser times,
+            TimeAndKeyFields fields,
+            BadRows badRows,
+            boolean hasOnlyText) {
+        this.hasOnlyText = hasOnlyText;
         this.fields = fields;
         this.options = options;
         this.times = times;
@@ -92,28 +107,32 @@ final class LogParser implements RecordParser {
     @Override
     public void parse(FileText text, Consumer<InputRecord> records) throws IOException {
         requireOneTimeKey();
-        BufferedReader lines = new BufferedReader(text);
+        BufferedReader lines = text.lines(this::acceptsText);
         long number = 0;
         for (String next = lines.readLine(); next != null; next = lines.readLine()) {
-            next = badRows.unmarked(next);
-            String line = LinePlaces.visible(next, options);
             number++;
+            next = badRows.decoded(number, badRows.unmarked(next));
+            String line = LinePlaces.visible(next, options);
             endsInsideTime = starts.endsInsideTime(line);
             if (!next.isBlank()) {
                 take(number, next, line, records);
             }
-            if (number == timeLine || value.isEmpty()) {
-                text.beginRecord(number);
+            if (timeLine > 0 || value.isEmpty()) {
+                text.beginRecord(number + 1);
             }
         }
         if (timeLine == 0 && bannerLines > 0) {
-            badRows.requireNone();
-            throw noTime();
+            if (!options.hasEnded || !options.isSettledLog()) {
+                badRows.requireNone();
+                throw noTime();
+            }
+            giveBannerArrivalTime();
         }
         starts.finish();
         beside.finish().ifPresent(badRows::doubt);
         fields.finish();
-        if (timeLine > 0 && options.time.isPresent() && !options.asksForNow() && !hasSeenField) {
+        boolean needsField = options.time.isPresent() && !options.asksForNow() && !options.isSettledLog();
+        if (timeLine > 0 && needsField && !hasSeenField) {
             throw TimeAndKeyFields.missing(options.time.get(), "--time");
         }
         finishRecord(records);
@@ -123,6 +142,7 @@ final class LogParser implements RecordParser {
     void beginTextBelow(String objectLine, InputRecord object, long number) {
         timeLine = number;
         timestampMs = object.record().timestampMs();
+        hasOwnTime = object.hasOwnTime();
         key = object.record().key();
         unclearTimes = 0;
         isInBadRow = false;
@@ -160,12 +180,12 @@ final class LogParser implements RecordParser {
         }
         try {
             badRows.requireText(number, raw);
-            Optional<Long> timeMs = options.asksForNow() ? Optional.of(times.nowMs()) : timeDespiteDoubts(number, line);
+            Optional<Long> timeMs = timeOf(number, line);
             if (timeMs.isPresent()) {
                 begin(number, raw, timeMs.get(), records);
             } else {
                 trial.ifPresent(watch -> watch.joined(line));
-                join(number, raw);
+                join(number, raw, records);
             }
         } catch (BadRow e) {
             badRows.add(e);
@@ -173,18 +193,42 @@ final class LogParser implements RecordParser {
         }
     }
 
-    /** In a running feed, a line that raises a doubt is a part of a record. */
+    private Optional<Long> timeOf(long number, String line) {
+        if (options.asksForNow()) {
+            return Optional.of(times.nowMs());
+        }
+        if (isTextAmongObjects(line)) {
+            return badRows.despiteDoubts(() -> timeDespiteDoubts(number, line));
+        }
+        return timeDespiteDoubts(number, line);
+    }
+
+    private boolean isTextAmongObjects(String line) {
+        return hasOnlyText || (isBelowObject && starts.hasStyleOfObjects() && !JsonRecordParser.beginsLikeObject(line));
+    }
+
+    /** Where a doubt is only a warning, the line that raises it is a part of a record. */
     private Optional<Long> timeDespiteDoubts(long number, String line) {
         try {
             return timeOfNewRecord(number, line);
         } catch (InputException e) {
-            if ((e instanceof BadRow && options.skipsBad)
-                    || (e instanceof TimeDoubt && (times.isOrderOpen() || ++unclearTimes > MAX_UNCLEAR_TIMES))) {
+            if (e instanceof TimeDoubt && starts.hasUsualStyle(line)) {
+                unclearTimes++;
+            }
+            if (!hasOnlyText && forbidsJoining(e)) {
                 throw e;
             }
             badRows.doubt(e);
             return Optional.empty();
         }
+    }
+
+    private boolean forbidsJoining(InputException problem) {
+        return switch (problem) {
+            case BadRow _ -> options.skipsBad;
+            case TimeDoubt _ -> times.isOrderOpen() || unclearTimes > MAX_UNCLEAR_TIMES;
+            default -> false;
+        };
     }
 
     /** Returns empty if the line is a part of a record. */
@@ -195,6 +239,10 @@ final class LogParser implements RecordParser {
         Optional<Found> found = layout.places().find(line);
         if (found.isEmpty()) {
             starts.requireNoTime(number, line);
+            return Optional.empty();
+        }
+        if (hasOnlyText && !found.get().time().isComplete()) {
+            // The JSON line above gives a better time than a guess, and one that later lines cannot change.
             return Optional.empty();
         }
         Place place = found.get().place();
@@ -228,13 +276,14 @@ final class LogParser implements RecordParser {
         }
         timeLine = number;
         timestampMs = timeMs;
+        hasOwnTime = !options.asksForNow();
         unclearTimes = 0;
         isInBadRow = false;
         key = fields.key(
                 name -> layout.places().fields(line).map(all -> all.get(name)).or(() -> Logfmt.value(line, name)));
     }
 
-    private void join(long number, String line) {
+    private void join(long number, String line, Consumer<InputRecord> records) {
         if (isInBadRow) {
             linesOfBadRows++;
             return;
@@ -244,14 +293,12 @@ final class LogParser implements RecordParser {
             firstOfBanner = LinePlaces.visible(line, options);
         }
         long first = timeLine == 0 ? bannerStart : timeLine;
-        if (number - first > MAX_JOINED_LINES && lastLine - first <= MAX_JOINED_LINES && options.otherTimes.isEmpty()) {
-            if (timeLine == 0) {
-                throw noTime();
-            }
-            badRows.doubt(new InputException(
-                    number,
-                    "no time was found in 1,000 lines. Say where it is with --time-regex, or how it is written"
-                            + " with --time-format. If a record has so many lines, give --other-times join."));
+        if (number - first > MAX_JOINED_LINES && lastLine - first <= MAX_JOINED_LINES) {
+            noteManyLinesWithoutTime(number);
+        }
+        if (timeLine > 0 && value.length() > MAX_ENTRY_CHARS) {
+            finishRecord(records);
+            timeLine = number;
         }
         append(number, line);
         if (timeLine == 0) {
@@ -261,6 +308,37 @@ final class LogParser implements RecordParser {
         } else {
             joinedLines++;
         }
+    }
+
+    private void noteManyLinesWithoutTime(long number) {
+        if (options.otherTimes.isPresent() || isMixed()) {
+            return;
+        }
+        if (timeLine > 0) {
+            badRows.doubt(new InputException(
+                    number,
+                    "no time was found in 1,000 lines. Say where it is with --time-regex, or how it is written"
+                            + " with --time-format. If a record has so many lines, give --other-times join."));
+        } else if (options.isSettledLog()) {
+            giveBannerArrivalTime();
+        } else {
+            throw noTime();
+        }
+    }
+
+    /** A log can be rotated while its service prints nothing but stack traces. */
+    private void giveBannerArrivalTime() {
+        badRows.doubt(new InputException(
+                bannerStart, "the file begins with text that has no time, so that text gets its arrival time."));
+        timeLine = bannerStart;
+        timestampMs = times.nowMs();
+        hasOwnTime = false;
+        bannerLines = 0;
+    }
+
+    /** Returns whether the lines of the open entry are JSON lines and the text around them. */
+    private boolean isMixed() {
+        return isBelowObject || hasOnlyText;
     }
 
     private void append(long number, String line) {
@@ -294,9 +372,9 @@ final class LogParser implements RecordParser {
             return Optional.empty();
         }
         NewRecord record = new NewRecord(timestampMs, key, Optional.of(Bytes.utf8(value.toString())), List.of());
-        boolean isMixed = isBelowObject && value.indexOf("\n") >= 0;
+        boolean isOneJsonLine = !hasOnlyText && value.charAt(0) == '{' && value.indexOf("\n") < 0;
         return Optional.of(new InputRecord(
-                timeLine, record, !options.asksForNow(), OptionalInt.empty(), OptionalLong.empty(), isMixed));
+                timeLine, record, hasOwnTime, OptionalInt.empty(), OptionalLong.empty(), isMixed() && !isOneJsonLine));
     }
 
     @Override
@@ -316,6 +394,12 @@ final class LogParser implements RecordParser {
     @Override
     public List<String> notes() {
         List<String> notes = new ArrayList<>(fields.notes());
+        notes.addAll(notesOnLines());
+        return notes;
+    }
+
+    List<String> notesOnLines() {
+        List<String> notes = new ArrayList<>();
         if (!options.readsObjects) {
             notes.add("continues an earlier load, so JSON lines can join the record above them, as in release 0.5.0."
                     + " The next file of the log, or a new topic, gets a record for each");

@@ -15,12 +15,11 @@ public final class MixedLines {
     /** A service can print only text for hours. That must not add up to a record that the topic refuses. */
     private static final int MAX_TEXT_LINES = 1_000;
 
-    private static final int MAX_TEXT_CHARS = 250_000;
+    private static final int MAX_TEXT_BYTES = 250_000;
 
     private final InputRecord entry;
     private final List<InputRecord> records = new ArrayList<>();
     private final List<String> text = new ArrayList<>();
-    private long textChars;
 
     private MixedLines(InputRecord entry) {
         this.entry = entry;
@@ -44,12 +43,11 @@ public final class MixedLines {
             records.add(entry.withValue(Bytes.utf8(line)));
             return;
         }
-        if (text.size() == MAX_TEXT_LINES || textChars + line.length() > MAX_TEXT_CHARS) {
+        if (text.size() == MAX_TEXT_LINES) {
             finishText();
         }
         if (!text.isEmpty() || !line.isEmpty()) {
             text.add(line);
-            textChars += line.length();
         }
     }
 
@@ -58,9 +56,8 @@ public final class MixedLines {
             text.removeLast();
         }
         if (!text.isEmpty()) {
-            records.add(entry.withValue(Bytes.utf8(String.join("\n", text))));
+            records.addAll(Pieces.of(entry.withValue(Bytes.utf8(String.join("\n", text))), MAX_TEXT_BYTES));
         }
         text.clear();
-        textChars = 0;
     }
 }

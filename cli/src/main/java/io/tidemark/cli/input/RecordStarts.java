@@ -135,6 +135,17 @@ final class RecordStarts {
         return verdict != Verdict.CONTINUES_RECORD;
     }
 
+    /** Returns whether the line has a time in the place and spelling of the file. */
+    boolean hasUsualStyle(String line) {
+        Optional<Style> own = places.find(line).map(Style::of);
+        return own.isPresent() && style.isPresent() && isSame(style.get(), own.get());
+    }
+
+    /** Returns whether the records of the file are mostly JSON lines. */
+    boolean hasStyleOfObjects() {
+        return style.filter(file -> file.place().isInObject()).isPresent();
+    }
+
     /** Returns whether the line begins with a bare, unrelated time, while the records have theirs in brackets. */
     private boolean isRowOfMessage(String line, Found found) {
         return found.start() == 0
@@ -243,9 +254,7 @@ final class RecordStarts {
 
     /** Returns whether a JSON object is a record here, as in a file of JSON lines, and not a part of a message. */
     private boolean isAmongObjects() {
-        return options.readsObjects
-                && (recordLine.startsWith("{")
-                        || style.filter(file -> file.place().isInObject()).isPresent());
+        return options.readsObjects && (recordLine.startsWith("{") || hasStyleOfObjects());
     }
 
     /** Returns whether the time has what programs write around it: a level, brackets, their name, and a message. */

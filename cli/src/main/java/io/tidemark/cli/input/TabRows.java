@@ -2,29 +2,54 @@ package io.tidemark.cli.input;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The text of a file with tabs, with the quoting of CSV. Spreadsheets put some cells in quotes, while other programs
  * write quotes as ordinary text. The first line with a quote shows which kind the file is, and all later lines must
  * agree. So a file keeps its reading when it grows.
+ *
+ * <p>A quote is <i>stray</i> if it opens a cell in a line that is a whole row, and that cell is not valid or would
+ * swallow further rows. It is ordinary text in a file that is followed or was loaded before, because one value, such as
+ * a search for {@code "red shoes}, must not stop such a load.
  */
 final class TabRows extends RowReader {
     /** The closing quote is missing if the cell has a tab or a line break. */
     private static final Pattern QUOTED_CELL = Pattern.compile("\"(?:[^\"]++|\"\")*+\"?");
 
     private final boolean ignoresSpaces;
+    private final int columns;
+    private final InputOptions options;
+    private final TimeSpellings spellings;
     private final BadRows badRows;
+
+    /** The lines that were read in search of a closing quote, and have turned out to be rows of their own. */
+    private final Deque<String> ahead = new ArrayDeque<>();
+
     private long lines;
     private long firstLineWithQuote;
     private boolean hasQuotedCells;
+    private boolean hasStrayQuote;
 
-    TabRows(Reader source, boolean ignoresSpaces, BadRows badRows) {
+    TabRows(Reader source, TableShape shape, InputOptions options, TimeSpellings spellings, BadRows badRows) {
         super(source);
-        this.ignoresSpaces = ignoresSpaces;
+        this.ignoresSpaces = shape.syntax().getIgnoreSurroundingSpaces();
+        this.columns = shape.columns();
+        this.options = options;
+        this.spellings = spellings;
         this.badRows = badRows;
+    }
+
+    boolean hasStrayQuote() {
+        return hasStrayQuote;
     }
 
     boolean hasQuotedCells() {
@@ -40,7 +65,7 @@ final class TabRows extends RowReader {
 
     @Override
     String nextRow() throws IOException {
-        String line = source.readLine();
+        String line = nextLine();
         if (line == null) {
             return "";
         }
@@ -52,13 +77,27 @@ final class TabRows extends RowReader {
             firstLineWithQuote = lines;
             hasQuotedCells = hasQuotedCell(line);
         }
-        return hasQuotedCells ? rowWithQuotedCells(line) : rowWithQuotesAsText(line);
+        if (hasQuotedCells) {
+            return rowWithQuotedCells(line);
+        }
+        if (hasQuotedCell(line)) {
+            noteMix(lines);
+        }
+        return rowWithQuotesAsText(line);
+    }
+
+    private @Nullable String nextLine() throws IOException {
+        return ahead.isEmpty() ? source.readLine() : ahead.removeFirst();
+    }
+
+    /** Once a stray quote was taken for text, it is known that the file can have any quotes. */
+    private void noteMix(long line) {
+        if (!options.keepsStrayQuotes && !(options.isFollowed && hasStrayQuote)) {
+            badRows.doubt(new InputException.MixedQuotes(line, firstLineWithQuote));
+        }
     }
 
     private String rowWithQuotesAsText(String line) {
-        if (hasQuotedCell(line)) {
-            badRows.doubt(new InputException.MixedQuotes(lines, firstLineWithQuote));
-        }
         return Arrays.stream(line.split("\t", -1))
                 .map(cell -> ignoresSpaces ? cell.strip() : cell)
                 .map(cell -> cell.startsWith("\"") ? '"' + cell.replace("\"", "\"\"") + '"' : cell)
@@ -66,27 +105,68 @@ final class TabRows extends RowReader {
     }
 
     private String rowWithQuotedCells(String firstLine) throws IOException {
-        long start = lines;
-        StringBuilder row = new StringBuilder(firstLine).append('\n');
+        boolean mayBeText = (options.isFollowed || options.keepsStrayQuotes) && isWholeRow(firstLine);
+        List<String> row = new ArrayList<>(List.of(firstLine));
+        long chars = firstLine.length();
         // The header of a joined file can follow a byte order mark.
-        QuoteState state =
-                scan(QuoteState.FIELD_START, firstLine.startsWith("\uFEFF") ? firstLine.substring(1) : firstLine);
-        while (state == QuoteState.QUOTED && lines - start < MAX_ROW_LINES && row.length() < MAX_ROW_CHARS) {
-            String line = source.readLine();
+        String unmarked = firstLine.startsWith("\uFEFF") ? firstLine.substring(1) : firstLine;
+        QuoteState state = scan(QuoteState.FIELD_START, unmarked, lines);
+        while (state == QuoteState.QUOTED && row.size() <= MAX_ROW_LINES && chars < MAX_ROW_CHARS) {
+            String line = nextLine();
             if (line == null) {
+                if (options.isFollowed && !options.hasEnded) {
+                    // The next line may close the cell.
+                    throw new InputException.MixedQuotes(lines, firstLineWithQuote);
+                }
                 break;
             }
-            lines++;
-            row.append(line).append('\n');
-            state = scan(state, line);
+            row.add(line);
+            chars += line.length() + 1;
+            if (areBothRows(firstLine, line)) {
+                hasStrayQuote = true;
+                if (mayBeText) {
+                    break;
+                }
+            }
+            state = scan(state, line, lines + row.size() - 1);
         }
-        if (state == QuoteState.QUOTED || state == QuoteState.WRONG) {
-            throw new InputException.MixedQuotes(start, firstLineWithQuote);
+        if (state != QuoteState.QUOTED && state != QuoteState.WRONG) {
+            lines += row.size() - 1;
+            return String.join("\n", row) + "\n";
         }
-        return row.toString();
+        if (!mayBeText) {
+            throw new InputException.MixedQuotes(lines, firstLineWithQuote);
+        }
+        hasStrayQuote = true;
+        if (lines == firstLineWithQuote) {
+            hasQuotedCells = false;
+        }
+        row.subList(1, row.size()).reversed().forEach(ahead::addFirst);
+        return rowWithQuotesAsText(firstLine);
     }
 
-    private QuoteState scan(QuoteState before, String line) {
+    private boolean isWholeRow(String line) {
+        return line.split("\t", -1).length == columns;
+    }
+
+    /** A cell can have line breaks and tabs. But it hardly has a time exactly where the row above has one. */
+    private boolean areBothRows(String first, String second) {
+        if (!isWholeRow(first) || !isWholeRow(second)) {
+            return false;
+        }
+        List<Integer> times = columnsWithTime(first);
+        return times.isEmpty() || columnsWithTime(second).stream().anyMatch(times::contains);
+    }
+
+    private List<Integer> columnsWithTime(String line) {
+        String[] cells = line.replace("\"", "").split("\t", -1);
+        return IntStream.range(0, cells.length)
+                .filter(i -> spellings.looksLikeTime("time", cells[i].strip()))
+                .boxed()
+                .toList();
+    }
+
+    private QuoteState scan(QuoteState before, String line, long number) {
         QuoteState state = before;
         boolean hasQuoteAsText = false;
         for (int i = 0; i < line.length(); i++) {
@@ -94,7 +174,7 @@ final class TabRows extends RowReader {
             state = state.next(line.charAt(i), '\t', ignoresSpaces);
         }
         if (hasQuoteAsText) {
-            badRows.doubt(new InputException.MixedQuotes(lines, firstLineWithQuote));
+            noteMix(number);
         }
         return state;
     }

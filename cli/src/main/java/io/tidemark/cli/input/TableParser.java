@@ -28,6 +28,7 @@ final class TableParser implements RecordParser {
     private static final String NO_HEADER = "the first row has a time, so it is not a header. Name the columns with"
             + " --columns, or give --format log to keep each line as it is.";
 
+    private final InputOptions options;
     private final TableShape shape;
     private final TimeSpellings spellings;
     private final TimeAndKeyFields fields;
@@ -57,6 +58,7 @@ final class TableParser implements RecordParser {
             BadRows badRows) {
         this.detectsQuoting = format == InputFormat.TSV && options.format.isEmpty();
         this.shape = detectsQuoting ? TableShape.ofTabs(beginning) : TableShape.of(beginning, format);
+        this.options = options;
         this.spellings = spellings;
         this.fields = fields;
         this.badRows = badRows;
@@ -91,7 +93,7 @@ final class TableParser implements RecordParser {
 
     private Reader rows(FileText text) {
         if (detectsQuoting) {
-            tabRows = new TabRows(text, shape.syntax().getIgnoreSurroundingSpaces(), badRows);
+            tabRows = new TabRows(text, shape, options, spellings, badRows);
             return tabRows;
         }
         if (badRows.skips() && shape.syntax().isQuoteCharacterSet()) {
@@ -125,6 +127,10 @@ final class TableParser implements RecordParser {
 
     boolean hasQuotedCellsBetweenTabs() {
         return tabRows != null && tabRows.hasQuotedCells();
+    }
+
+    boolean hasStrayQuote() {
+        return tabRows != null && tabRows.hasStrayQuote();
     }
 
     private Optional<InputRecord> take(long line, CSVRecord row) {

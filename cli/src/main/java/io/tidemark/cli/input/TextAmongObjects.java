@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,18 +11,33 @@ import org.jspecify.annotations.Nullable;
  * Unless it has times of its own, it gets the time and the key of the JSON line above it. Used for one pass.
  */
 final class TextAmongObjects {
-    private final Function<String, LogParser> logParsers;
+    private final InputOptions options;
+    private final TimeParser times;
+    private final TimeAndKeyFields fields;
     private final BadRows badRows;
+    private final Release012Lines oldLines;
     private @Nullable LogParser log;
     private @Nullable InputRecord object;
     private String objectLine = "";
     private boolean isOpen;
     private long leftOut;
 
-    /** @param logParsers returns the parser for a log that begins with the given line */
-    TextAmongObjects(Function<String, LogParser> logParsers, BadRows badRows) {
-        this.logParsers = logParsers;
+    /** The parser of times and the fields are those of the JSON lines. */
+    TextAmongObjects(
+            InputOptions options,
+            TimeParser times,
+            TimeAndKeyFields fields,
+            BadRows badRows,
+            Release012Lines oldLines) {
+        this.options = options;
+        this.times = times.forText();
+        this.fields = fields;
         this.badRows = badRows;
+        this.oldLines = oldLines;
+    }
+
+    boolean usedMachineZone() {
+        return times.usedMachineZone();
     }
 
     boolean hasObject() {
@@ -42,12 +56,13 @@ final class TextAmongObjects {
     }
 
     void add(long number, String line, Consumer<InputRecord> records) {
-        if (!badRows.appliesNewerRule(number)) {
+        if (oldLines.contains(number)) {
             leftOut++;
             return;
         }
+        oldLines.noteNewRecord();
         if (log == null) {
-            log = logParsers.apply(objectLine);
+            log = LogParser.ofTextBelow(objectLine, options, times, fields.forText(times), badRows);
         }
         if (!isOpen) {
             log.beginTextBelow(objectLine, Objects.requireNonNull(object), number);
@@ -68,10 +83,12 @@ final class TextAmongObjects {
         return log == null ? Optional.empty() : log.openRecord();
     }
 
-    /** The notes of a log include those about its fields. */
     void addNotes(List<String> notes) {
         if (log != null) {
-            log.notes().stream().filter(note -> !notes.contains(note)).toList().forEach(notes::add);
+            notes.addAll(log.notesOnLines());
+        }
+        if (usedMachineZone()) {
+            notes.add("text in the time zone " + times.lastZone());
         }
         RecordParser.noteCount(notes, "lines of text that an earlier load has skipped", leftOut);
     }

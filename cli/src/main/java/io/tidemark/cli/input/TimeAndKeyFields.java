@@ -56,6 +56,14 @@ final class TimeAndKeyFields {
         this.checksOtherFields = isFirstPass && options.time.isEmpty() && options.trial.isEmpty();
     }
 
+    /** Returns a copy for the text among JSON lines, which must not change the time field of the JSON lines. */
+    TimeAndKeyFields forText(TimeParser timesOfText) {
+        TimeAndKeyFields copy = new TimeAndKeyFields(options, timesOfText, badRows, false);
+        copy.timeFields = timeFields;
+        copy.usesNow = usesNow;
+        return copy;
+    }
+
     InputRecord record(long line, String value, Map<String, String> fields) {
         if (!hasChosen()) {
             choose(line, fields);
@@ -118,9 +126,9 @@ final class TimeAndKeyFields {
         return options.time.isEmpty() && options.key.isEmpty();
     }
 
-    /** Call this after the last record. A key may be missing in some records, but not in all. */
+    /** Call this after the last record. A key may be missing in all records only in a later file of a followed log. */
     void finish() {
-        if (hasRecords && options.key.isPresent() && !hasSeenKey) {
+        if (hasRecords && options.key.isPresent() && !hasSeenKey && !options.isSettledLog()) {
             throw missing(options.key.get(), "--key");
         }
     }

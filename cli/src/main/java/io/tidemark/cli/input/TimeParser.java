@@ -53,6 +53,7 @@ final class TimeParser {
     private final TimeSpellings spellings;
     private final RepeatedHours repeatedHours;
     private final BadRows badRows;
+    private final Release012Lines oldLines;
 
     private ZoneId zone;
     private ZoneId lastZone;
@@ -69,14 +70,21 @@ final class TimeParser {
     private boolean hasDatesAlone;
 
     TimeParser(InputOptions options, Clock clock, Reading reading) {
-        this(options, clock, reading, Optional.empty(), new BadRows(options));
+        this(options, clock, reading, Optional.empty(), new BadRows(options), new Release012Lines(options));
     }
 
     /**
      * @param clock gives the time of day and the zone of this machine
      * @param above the time of a line before the first one. It counts more than --year and --date.
      */
-    TimeParser(InputOptions options, Clock clock, Reading reading, Optional<Instant> above, BadRows badRows) {
+    TimeParser(
+            InputOptions options,
+            Clock clock,
+            Reading reading,
+            Optional<Instant> above,
+            BadRows badRows,
+            Release012Lines oldLines) {
+        this.oldLines = oldLines;
         this.badRows = badRows;
         this.above = above;
         this.options = options;
@@ -86,6 +94,11 @@ final class TimeParser {
         this.lastZone = zone;
         this.spellings = new TimeSpellings(options, new ZoneSpellings(zone), LocalDate.now(clock));
         this.repeatedHours = new RepeatedHours(options.dst, reading.repeatedHours(), badRows);
+    }
+
+    /** Returns a parser for the text among JSON lines, which must not change how their times are read. */
+    TimeParser forText() {
+        return new TimeParser(options, clock, Reading.DAY_FIRST, Optional.empty(), badRows, oldLines);
     }
 
     TimeSpellings spellings() {
@@ -249,6 +262,7 @@ final class TimeParser {
     /** A wrong clock must not end a followed log. But a first time such as 20240309081502 needs --time-format. */
     private Optional<Integer> unitOfFutureTime(long line, BigDecimal number) {
         if (!options.isFollowed
+                || oldLines.contains(line)
                 || (unit.isEmpty()
                         && COMPACT_DATE.matcher(number.toPlainString()).lookingAt())) {
             return Optional.empty();
@@ -256,7 +270,8 @@ final class TimeParser {
         double millis = number.doubleValue() * 1_000;
         for (int i = 0; i < UNITS.size() && millis >= EARLIEST_NUMBER_MS; i++, millis /= 1_000) {
             if (millis < LATEST_FOLLOWED_NUMBER_MS) {
-                return badRows.appliesNewerRule(line) ? Optional.of(i) : Optional.empty();
+                oldLines.noteNewRecord();
+                return Optional.of(i);
             }
         }
         return Optional.empty();
@@ -334,11 +349,14 @@ final class TimeParser {
 
     /** With --time-format, an abbreviation needs no --zone if all zones that use it agree, as they do on SGT. */
     private Optional<ZoneId> onlyMeaning(long line, Calendar time, String abbreviation, LocalDateTime local) {
-        if (time.form() != Form.PATTERN || !ZoneAbbreviations.isAdded(abbreviation)) {
+        if (time.form() != Form.PATTERN || !ZoneAbbreviations.isAdded(abbreviation) || oldLines.contains(line)) {
             return Optional.empty();
         }
         Optional<ZoneId> meaning = spellings.zones().onlyMeaning(abbreviation, local);
-        return meaning.isPresent() && badRows.appliesNewerRule(line) ? meaning : Optional.empty();
+        if (meaning.isPresent()) {
+            oldLines.noteNewRecord();
+        }
+        return meaning;
     }
 
     private LocalDate date(long line, Calendar time) {

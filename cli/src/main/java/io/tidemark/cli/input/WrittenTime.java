@@ -13,6 +13,11 @@ sealed interface WrittenTime {
         return true;
     }
 
+    /** Returns whether it has a year and a time of day, and the order of its day and month is clear. */
+    default boolean isComplete() {
+        return true;
+    }
+
     /** The ways to write a date. */
     enum Form {
         YEAR_FIRST,
@@ -46,6 +51,11 @@ sealed interface WrittenTime {
         @Override
         public boolean hasTimeOfDay() {
             return timeOfDay.isPresent();
+        }
+
+        @Override
+        public boolean isComplete() {
+            return hasTimeOfDay() && year != NO_YEAR && form != Form.NO_DATE && form != Form.UNKNOWN_ORDER;
         }
 
         Calendar with(String newText, Optional<Zone> newZone) {

@@ -44,6 +44,11 @@ record CheckedFile(
         return content.options().isFollowed();
     }
 
+    /** Returns whether the file is the followed output of a service, whose content must not end the load. */
+    boolean isFollowedLog() {
+        return isFollowed() && content.acceptsText();
+    }
+
     InputSummary summary() {
         return content.summary();
     }

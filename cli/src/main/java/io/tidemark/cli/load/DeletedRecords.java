@@ -3,18 +3,24 @@ package io.tidemark.cli.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.cli.input.TypedOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Tells whether a topic has deleted records that the notes call loaded. Asks the API once. */
+/** Tells whether a topic has deleted records that the notes call loaded. Reads the state of the topic once. */
 final class DeletedRecords {
     private final ApiClient api;
     private final TargetTopic topic;
     private List<Long> logStarts = List.of();
+
+    /** Whether some offsets have no record, as after a repair or an erasure, but also after a transaction. */
     private boolean hasGaps;
+
+    /** Records that are appended while the topic is counted can hide a gap. */
+    private boolean mayHaveGaps;
 
     DeletedRecords(ApiClient api, TargetTopic topic) {
         this.api = api;
@@ -25,45 +31,71 @@ final class DeletedRecords {
      * Returns what the user must know about a loaded file. Without another pass over it, only the partition of its first
      * record is known. So a deletion in another one leaves a doubt.
      */
-    Optional<String> noteFor(RecordHashes file, LoadHistory history) {
+    Optional<String> noteFor(CheckedFile checked, LoadHistory history) {
         if (logStarts.isEmpty()) {
-            List<JsonNode> partitions = api.list(ApiCall.topicPath(topic.name()) + "/partitions");
-            hasGaps = hasGaps(partitions);
-            logStarts = partitions.stream()
-                    .map(partition -> partition.path("log_start_offset").asLong())
-                    .toList();
+            readTopic();
         }
+        RecordHashes file = checked.hashes();
         Optional<Part.Producer> first = history.firstProducerOf(file);
         List<Long> loadStarts = first.map(Part.Producer::startOffsets).orElse(List.of());
         List<Integer> trimmed = IntStream.range(0, logStarts.size())
                 .filter(i -> logStarts.get(i) > (i < loadStarts.size() ? loadStarts.get(i) : 0))
                 .boxed()
                 .toList();
-        if (trimmed.isEmpty() && !topic.isCompacted() && !hasGaps) {
+        if (trimmed.isEmpty() && !topic.isCompacted() && !mayHaveGapIn(checked.summary())) {
             return Optional.empty();
         }
         boolean hasLostFirst = first.filter(producer -> trimmed.contains(producer.partitionOf(1, file.first())))
                 .isPresent();
         return Optional.of("  Some or all of the loaded records " + (hasLostFirst ? "are" : "may be")
                 + " deleted from " + topic.name() + ". No load writes them there again, not even with --again."
-                + " To get them back, load the file into a new topic, or delete this topic first.");
+                + " To get them back, load the file into a new topic"
+                + (hasLostFirst ? ", or delete this topic first." : "."));
     }
 
-    /** A repair or an erasure leaves offsets without a record. The index counts the records, so this reads none. */
-    private boolean hasGaps(List<JsonNode> partitions) {
-        long offsets = partitions.stream()
+    private void readTopic() {
+        List<JsonNode> before = partitions();
+        long records = count("");
+        List<JsonNode> after = partitions();
+        hasGaps = records < offsets(before);
+        mayHaveGaps = records < offsets(after);
+        logStarts = after.stream()
+                .map(partition -> partition.path("log_start_offset").asLong())
+                .toList();
+    }
+
+    /**
+     * A file is intact if the topic has exactly its number of records in its time range. If the topic has more, the
+     * records of other writers can hide a loss.
+     */
+    private boolean mayHaveGapIn(InputSummary file) {
+        if (!mayHaveGaps) {
+            return false;
+        }
+        long records = count("&from=" + file.minTimestampMs() + "&to=" + (file.maxTimestampMs() + 1));
+        return records < file.records() || (records > file.records() && hasGaps);
+    }
+
+    private List<JsonNode> partitions() {
+        return api.list(ApiCall.topicPath(topic.name()) + "/partitions");
+    }
+
+    private static long offsets(List<JsonNode> partitions) {
+        return partitions.stream()
                 .mapToLong(partition -> TypedOffset.droppedIn(partition)
                         .keptBetween(
                                 partition.path("log_start_offset").asLong(),
                                 partition.path("high_watermark").asLong()))
                 .sum();
-        JsonNode histogram = api.json(
-                ApiCall.get(ApiCall.topicPath(topic.name()) + "/histogram?buckets=1&isolation_level=read_uncommitted"));
-        return histogram
-                        .path("data")
-                        .valueStream()
-                        .mapToLong(bucket -> bucket.path("at_most").asLong())
-                        .sum()
-                < offsets;
+    }
+
+    /** The index counts the records, so this reads at most the batches at the ends of the time range. */
+    private long count(String timeRange) {
+        String query = "/histogram?buckets=1&isolation_level=read_uncommitted" + timeRange;
+        return api.json(ApiCall.get(ApiCall.topicPath(topic.name()) + query))
+                .path("data")
+                .valueStream()
+                .mapToLong(bucket -> bucket.path("at_most").asLong())
+                .sum();
     }
 }

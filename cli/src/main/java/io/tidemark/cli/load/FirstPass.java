@@ -64,6 +64,15 @@ record FirstPass(
                 .findFirst();
     }
 
+    /** Returns what the good rows of the file settle, if they are at least half of its rows. */
+    Optional<Decision> decisionOfGoodRows(SourceFile file) {
+        return with(options.skippingBadRows())
+                .tryCheck(file, sizeOfWholeLines(file, file.size()), true)
+                .map(CheckedFile::content)
+                .filter(content -> content.skippedRows() <= content.summary().records())
+                .map(InputFile::decision);
+    }
+
     /** Checks the file as it is now. Leaves out a last line that is probably being written, and says so. */
     CheckedFile check(SourceFile file) {
         long size = file.size();
@@ -93,7 +102,7 @@ record FirstPass(
 
     /** Checks a file that nobody will complete. A last line that was cut off and cannot be read is left out. */
     CheckedFile checkEnded(SourceFile file) {
-        return checkAll(file, file.size(), true);
+        return with(options.ended()).checkAll(file, file.size(), true);
     }
 
     /** Checks a file that has a writer, up to its last line end. */
@@ -204,20 +213,21 @@ record FirstPass(
                     spool,
                     record -> progress.show(() -> "checking line " + record.line()));
         }
-        requireFitsRequest(content.summary());
-        return new CheckedFile(
-                        file,
-                        content,
-                        content.summary().hashes(),
-                        size,
-                        LastValue.Growth.of(content, isLineEnd),
-                        options.start(),
-                        ofFile.choices())
-                .asKnownTo(history);
+        CheckedFile checked = new CheckedFile(
+                file,
+                content,
+                content.summary().hashes(),
+                size,
+                LastValue.Growth.of(content, isLineEnd),
+                options.start(),
+                ofFile.choices());
+        requireFitsRequest(checked, content.summary());
+        return checked.asKnownTo(history);
     }
 
-    static void requireFitsRequest(InputSummary summary) {
-        if (summary.largestRecordBytes() > ProduceLimits.MAX_RECORD_BYTES) {
+    /** The large records of a followed log are stored in pieces. */
+    static void requireFitsRequest(CheckedFile file, InputSummary summary) {
+        if (!file.isFollowedLog() && summary.largestRecordBytes() > ProduceLimits.MAX_RECORD_BYTES) {
             throw new InputException(
                     summary.largestRecordLine(), "the record has more than 4.4 MB. Write it with a Kafka client.");
         }

@@ -38,21 +38,27 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         if (history.isEmpty()) {
             return checked;
         }
+        if (checked.content().hasStrayQuote() && !options.isFollowed()) {
+            // The quoting is valid only by chance if the rows between two quotes are whole.
+            long lines = Math.max(1, Comparison.loadedLines(checked, history));
+            checked = ifLoadedUpTo(lines, options.keepingStrayQuotes()).orElse(checked);
+        }
         InputOptions read = checked.content().options();
-        boolean hasQuotedCells = checked.content().hasQuotedCellsBetweenTabs();
-        boolean needsNewerRule = checked.content().needsNewerRule();
-        if ((hasQuotedCells || needsNewerRule) && !Comparison.continuesAnEnd(checked, history)) {
+        boolean hasQuotedCells = checked.content().hasQuotedCellsBetweenTabs()
+                || checked.content().hasStrayQuote();
+        boolean differsFromRelease012 = checked.content().differsFromRelease012();
+        if ((hasQuotedCells || differsFromRelease012) && !Comparison.continuesAnEnd(checked, history)) {
             if (hasQuotedCells) {
                 for (InputFormat format : List.of(InputFormat.TSV, InputFormat.CSV, InputFormat.LOG)) {
                     checked = furtherLoaded(checked, read.withFormat(format));
                 }
             }
-            if (needsNewerRule) {
+            if (differsFromRelease012) {
                 // In a followed log, the old rule raises a doubt, which needs the decision to be only a warning.
                 InputOptions settled =
                         read.isFollowed() ? read.keeping(checked.content().decision()) : read;
-                for (long lines : earlierLines(settled)) {
-                    checked = furtherLoaded(checked, settled.withEarlierLines(lines));
+                for (long lines : release012Lines(settled)) {
+                    checked = furtherLoaded(checked, settled.withRelease012Lines(lines));
                 }
             }
         }
@@ -86,32 +92,43 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         }
     }
 
-    /** Returns the reading with which an earlier load has passed the first quote of a file with tabs. */
+    /**
+     * Returns the reading with which an earlier load has passed the first quote of a file with tabs. If it has ended
+     * above that quote, the file continues with the quotes that are not valid as text.
+     */
     private Optional<CheckedFile> withLoadedQuotes(InputOptions options, long firstLineWithQuote) {
-        Optional<CheckedFile> best = Optional.empty();
-        long bestLines = firstLineWithQuote - 1;
-        for (InputFormat format :
-                history.isEmpty() ? List.<InputFormat>of() : List.of(InputFormat.TSV, InputFormat.CSV)) {
-            Optional<CheckedFile> reading = tryReading(options.withFormat(format));
-            long lines =
-                    reading.map(file -> Comparison.loadedLines(file, history)).orElse(0L);
-            if (lines > bestLines) {
-                best = reading;
-                bestLines = lines;
+        if (history.isEmpty()) {
+            return Optional.empty();
+        }
+        // A followed file already keeps its stray quotes.
+        Optional<CheckedFile> best =
+                options.isFollowed() ? Optional.empty() : ifLoadedUpTo(1, options.keepingStrayQuotes());
+        for (InputFormat format : List.of(InputFormat.TSV, InputFormat.CSV)) {
+            long bestLines =
+                    best.map(file -> Comparison.loadedLines(file, history)).orElse(0L);
+            Optional<CheckedFile> further =
+                    ifLoadedUpTo(Math.max(firstLineWithQuote, bestLines + 1), options.withFormat(format));
+            if (further.isPresent()) {
+                best = further;
             }
         }
         return best;
+    }
+
+    /** Returns this reading if it succeeds, and the checkpoints know it at least up to this line. */
+    private Optional<CheckedFile> ifLoadedUpTo(long line, InputOptions options) {
+        return tryReading(options).filter(file -> Comparison.loadedLines(file, history) >= line);
     }
 
     /**
      * Returns the lines at which a load by release 0.12.0 may have ended. The lines after it get today's rules. Later
      * checkpoints repeat that number, because a run forgets the oldest parts of a followed log.
      */
-    private Set<Long> earlierLines(InputOptions options) {
+    private Set<Long> release012Lines(InputOptions options) {
         Set<Long> lines = new TreeSet<>();
-        tryReading(options.withEarlierLines(Long.MAX_VALUE))
+        tryReading(options.withRelease012Lines(Long.MAX_VALUE))
                 .ifPresent(file -> lines.add(Comparison.loadedLines(file, history)));
-        lines.addAll(history.earlierLines());
+        lines.addAll(history.release012Lines());
         lines.remove(0L);
         return lines;
     }

@@ -6,6 +6,7 @@ import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.input.Decision;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.LineEnds;
 import java.nio.file.Path;
@@ -146,6 +147,7 @@ final class Follower {
     }
 
     private Optional<CheckedFile> loadWholeLines(SourceFile file) {
+        boolean wasRunning = isRunning;
         try {
             CheckedFile checked = check(file, FirstPass::checkWholeLines);
             load(checked);
@@ -153,10 +155,7 @@ final class Follower {
         } catch (InputException.NoRecords e) {
             return Optional.empty();
         } catch (InputException e) {
-            boolean hasOnlyBadRows = isSettled && e instanceof InputException.BadRow;
-            boolean isRefused = e instanceof InputException.RefusedRow || e instanceof InputException.MixedQuotes;
-            boolean isFinal = e instanceof InputException.TwoTimes || (isSettled && isRefused);
-            if (!(file.isYoung() || hasOnlyBadRows) || isFinal) {
+            if (!mayPassWithMoreLines(e, file, wasRunning)) {
                 throw e;
             }
             warnOnce(e.getMessage() + " Waiting for more lines.");
@@ -166,17 +165,34 @@ final class Follower {
         return Optional.empty();
     }
 
-    /** If odd lines arrive together with the first ones, the first ones decide. */
+    private boolean mayPassWithMoreLines(InputException problem, SourceFile file, boolean wasRunning) {
+        // The banner of a service can be long, and it can look like anything.
+        boolean mayBeBanner = wasRunning && !isSettled && file.size() <= InputFile.SAMPLE_CHARS;
+        boolean isYoung = file.isYoung() || mayBeBanner;
+        return switch (problem) {
+            case InputException.TwoTimes _ -> false;
+            case InputException.NotText _ -> mayBeBanner;
+            case InputException.RefusedRow _ -> isYoung && !isSettled;
+            case InputException.BadRow _, InputException.NoTime _ -> isYoung || isSettled;
+            default -> isYoung;
+        };
+    }
+
+    /** If odd lines arrive together with the first ones, the first good ones decide. */
     private CheckedFile check(SourceFile file, BiFunction<FirstPass, SourceFile, CheckedFile> pass) {
         try {
             CheckedFile checked = pass.apply(firstPass, file);
             settle(checked.content().decision());
             return checked;
         } catch (InputException e) {
-            if (isSettled || !(isRunning || file.isYoung())) {
+            boolean needsOption = !isRunning && (!file.isYoung() || e instanceof InputException.NotText);
+            if (isSettled || needsOption) {
                 throw e;
             }
-            settle(firstPass.decisionOfBeginning(file).orElseThrow(() -> e));
+            settle(firstPass
+                    .decisionOfBeginning(file)
+                    .or(() -> firstPass.decisionOfGoodRows(file))
+                    .orElseThrow(() -> e));
             return check(file, pass);
         } finally {
             isRunning = true;

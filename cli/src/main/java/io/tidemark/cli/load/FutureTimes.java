@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Gives a followed line its arrival time if its own is more than a day ahead. Such a line comes from a wrong clock, and
- * would hold up the retention of all records after it. Checkpoints still hash its own time.
+ * Gives a followed line its arrival time if its own is more than a day ahead, or further than the topic accepts. Such a
+ * line comes from a wrong clock or time zone, and would hold up the retention of all records after it, or end the load.
+ * Checkpoints still hash its own time.
  */
 final class FutureTimes {
     private static final Duration MAX_AHEAD = Duration.ofDays(1);
@@ -17,6 +18,7 @@ final class FutureTimes {
 
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
+    private final long maxAheadMs;
     private final Pace pace;
     private final Report report;
     private long pending;
@@ -26,7 +28,8 @@ final class FutureTimes {
     private Instant reportedAt = Instant.EPOCH;
     private String lastPlace = "";
 
-    FutureTimes(Pace pace, Report report) {
+    FutureTimes(TargetTopic topic, Pace pace, Report report) {
+        this.maxAheadMs = Math.min(MAX_AHEAD.toMillis(), topic.number(TargetTopic.FUTURE_LIMIT));
         this.pace = pace;
         this.report = report;
     }
@@ -51,7 +54,7 @@ final class FutureTimes {
     }
 
     private boolean isTooFarAhead(long timeMs) {
-        return timeMs > pace.clock().millis() + MAX_AHEAD.toMillis();
+        return timeMs > pace.clock().millis() + maxAheadMs;
     }
 
     void beginPart() {
@@ -72,7 +75,7 @@ final class FutureTimes {
 
     void reportRest() {
         if (count > reportedCount) {
-            report.print("  records more than a day ahead, stored with their arrival time: " + count + ", the last is "
+            report.print("  records too far in the future, stored with their arrival time: " + count + ", the last is "
                     + lastPlace);
             reportedCount = count;
             reportedAt = pace.now();

@@ -22,6 +22,9 @@ final class GrowingEnd {
     /** A record of a log is complete if no line has followed it for so long. */
     static final Duration QUIET = Duration.ofSeconds(2);
 
+    /** A service can print stack traces without a pause. What a record has after so long is written anyway. */
+    private static final Duration MAX_OPEN = Duration.ofSeconds(10);
+
     /** The next part shows that this one is finished. Only a longer pause is worth a note of its own. */
     private static final Duration IDLE = Duration.ofSeconds(30);
 
@@ -41,6 +44,9 @@ final class GrowingEnd {
     private long written;
     private Instant firstCollectedAt = Instant.EPOCH;
     private Instant changedAt;
+
+    /** When the first line of the open record arrived that is not written yet. */
+    private Instant openedAt = Instant.EPOCH;
 
     /** Leaves the parser, which otherwise reads until the file ends. */
     private static final class Stop extends RuntimeException {
@@ -123,13 +129,17 @@ final class GrowingEnd {
     }
 
     private void writeWhatIsDue(Optional<InputRecord> last) {
+        if (open.isEmpty()) {
+            openedAt = pace.now();
+        }
         if (!last.equals(open)) {
             open = last;
             changedAt = pace.now();
         }
-        if (open.isPresent() && pace.hasPassed(QUIET, changedAt)) {
+        if (open.isPresent() && (pace.hasPassed(QUIET, changedAt) || pace.hasPassed(MAX_OPEN, openedAt))) {
             takeOpen(open.get());
             writePart();
+            openedAt = pace.now();
         } else if (hasLingered()) {
             writePart();
         }
@@ -168,7 +178,7 @@ final class GrowingEnd {
         InputSummary.Builder builder = new InputSummary.Builder();
         collected.forEach(builder);
         InputSummary summary = builder.build(file.summary().format(), List.of(), List.of());
-        FirstPass.requireFitsRequest(summary);
+        FirstPass.requireFitsRequest(file, summary);
         loader.requireKept(file, summary);
         return summary;
     }

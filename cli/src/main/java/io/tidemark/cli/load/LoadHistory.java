@@ -49,7 +49,7 @@ final class LoadHistory {
             Map.of(RecordPart.VALUE, "schema", RecordPart.KEY, "key_schema");
 
     /** The field of a checkpoint that says how many lines of its file are read as release 0.12.0 has loaded them. */
-    static final String EARLIER_LINES = "earlier_lines";
+    static final String RELEASE_012_LINES = "earlier_lines";
 
     /** The parent of the first part of each file. */
     private static final String ROOT = "";
@@ -66,7 +66,7 @@ final class LoadHistory {
 
     private final Map<String, Instant> firstSeen = new HashMap<>();
     private final Map<String, EncodedFile> encodedFiles = new HashMap<>();
-    private final Set<Long> earlierLines = new HashSet<>();
+    private final Set<Long> release012Lines = new HashSet<>();
     private UndatedLogs undated = new UndatedLogs();
     private ObjectNode offsets = JsonNodeFactory.instance.objectNode();
 
@@ -266,7 +266,7 @@ final class LoadHistory {
     void clear() {
         List.of(parts, wholeFiles, children, lastLoads, firstSeen, encodedFiles, outerNotes)
                 .forEach(Map::clear);
-        List.of(finished, continued, loadedNames, cut, marks, earlierLines).forEach(Collection::clear);
+        List.of(finished, continued, loadedNames, cut, marks, release012Lines).forEach(Collection::clear);
         undated = new UndatedLogs();
         offsets = offsets.objectNode();
         isFromSummary = false;
@@ -339,8 +339,8 @@ final class LoadHistory {
                 .filter(note::has)
                 .map(field -> FileEncoder.Choice.decode(note.path(field)))
                 .forEach(choice -> encodedFiles.put(choice.beginning(), new EncodedFile(choice.schemaId(), hash)));
-        if (note.has(EARLIER_LINES)) {
-            earlierLines.add(note.path(EARLIER_LINES).asLong());
+        if (note.has(RELEASE_012_LINES)) {
+            release012Lines.add(note.path(RELEASE_012_LINES).asLong());
         }
         if (note.has("undated")) {
             undated.take(
@@ -433,9 +433,9 @@ final class LoadHistory {
         return new LoadedOffsets(offsets);
     }
 
-    /** Returns the values of {@link #EARLIER_LINES} of all files. */
-    Set<Long> earlierLines() {
-        return Set.copyOf(earlierLines);
+    /** Returns the values of {@link #RELEASE_012_LINES} of all files. */
+    Set<Long> release012Lines() {
+        return Set.copyOf(release012Lines);
     }
 
     UndatedLogs undated() {

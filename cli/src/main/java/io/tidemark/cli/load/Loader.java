@@ -12,8 +12,10 @@ import io.tidemark.producer.ProducerIds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** Writes the records of files that a topic does not have yet. Used by one thread at a time. */
@@ -38,6 +40,7 @@ final class Loader {
     private Optional<Part.Producer> ownProducer = Optional.empty();
 
     private boolean hasMovedRecord;
+    private boolean hasOldRecord;
     private boolean isOwnProducerIdle;
     private Optional<EqualRows> equalRows;
 
@@ -91,7 +94,7 @@ final class Loader {
         this.partitioning = partitioning;
         this.schemas = schemas;
         this.deleted = new DeletedRecords(api, topic);
-        this.futureTimes = new FutureTimes(pace, report);
+        this.futureTimes = new FutureTimes(topic, pace, report);
         this.pace = pace;
         this.report = report;
     }
@@ -198,7 +201,7 @@ final class Loader {
     void reportWritten(CheckedFile file, boolean namesFile, long written) {
         if (written < file.summary().records()) {
             try {
-                deleted.noteFor(file.asKnownTo(history).hashes(), history).ifPresent(report::print);
+                deleted.noteFor(file.asKnownTo(history), history).ifPresent(report::print);
             } catch (CommandFailure e) {
                 report.print("  Whether the topic still has the loaded records is unknown. " + e.getMessage());
             }
@@ -312,9 +315,30 @@ final class Loader {
     }
 
     void requireKept(CheckedFile file, InputSummary records) {
-        if (records.records() > 0) {
-            partitioning.requireFits(records, topic.partitions());
-            topic.requireKeeps(records, futureTimes.newestStoredMs(file, records), pace.now());
+        if (records.records() == 0) {
+            return;
+        }
+        partitioning.requireFits(records, topic.partitions());
+        topic.requireKeeps(records, futureTimes.newestStoredMs(file, records), pace.now());
+        // At the first load of a log, the user can still choose another topic. Later, one old line must not end it.
+        if (file.isFollowedLog()
+                && history.lastLoad(RotatedFiles.logOf(file.source().path())).isPresent()) {
+            warnIfOld(file, records);
+        } else {
+            topic.requireRetains(records, pace.now());
+        }
+        if (!file.isFollowedLog()) {
+            topic.requireFitsLargestRecord(records);
+        }
+    }
+
+    private void warnIfOld(CheckedFile file, InputSummary records) {
+        if (!hasOldRecord && topic.expiresSoon(records, pace.now())) {
+            hasOldRecord = true;
+            report.warn(
+                    file.source().path(),
+                    "a line of " + Instant.ofEpochMilli(records.minTimestampMs()) + " is older than the retention of "
+                            + topic.name() + ". Such lines are stored, but can be deleted at once.");
         }
     }
 
@@ -419,7 +443,7 @@ final class Loader {
      */
     Optional<Part> begin(
             CheckedFile file, long fileBytes, Optional<Prefix> from, RecordHashes hashes, InputSummary records) {
-        Part part = Part.of(from, hashes, file.growth(), nextProducer());
+        Part part = Part.of(from, hashes, file.growth(), nextProducer(file));
         ObjectNode note =
                 history.beginNote(part, file.name(), fileBytes, file.source().modified());
         note.put("path_sha256", SourceFile.pathHash(file.source().path()));
@@ -429,8 +453,8 @@ final class Loader {
         if (records.hasPlaces()) {
             note.set("offsets", history.offsets().noteFor(part, records));
         }
-        if (file.content().options().earlierLines() > 0) {
-            note.put(LoadHistory.EARLIER_LINES, file.content().options().earlierLines());
+        if (file.content().options().release012Lines() > 0) {
+            note.put(LoadHistory.RELEASE_012_LINES, file.content().options().release012Lines());
         }
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
         file.schemas().forEach((encoded, schema) -> note.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
@@ -442,18 +466,26 @@ final class Loader {
      * A new epoch begins its sequences at 0, like a new producer, but needs no further place in the partitions. It also
      * fences the epoch before it, so that one must have nothing left to write.
      */
-    private Part.Producer nextProducer() {
+    private Part.Producer nextProducer(CheckedFile file) {
+        OptionalInt maxRecordBytes =
+                file.isFollowedLog() ? OptionalInt.of(topic.maxRecordBytes()) : OptionalInt.empty();
         List<Long> ends = topic.offsets(api, "high_watermark");
         Part.Producer next = ownProducer
                 .filter(producer -> isOwnProducerIdle && producer.epoch() < Short.MAX_VALUE - 1)
                 .map(producer -> new Part.Producer(
-                        producer.id(), (short) (producer.epoch() + 1), ends, producer.keepsPartitions(), true))
+                        producer.id(),
+                        (short) (producer.epoch() + 1),
+                        ends,
+                        producer.keepsPartitions(),
+                        true,
+                        maxRecordBytes))
                 .orElseGet(() -> new Part.Producer(
                         ProducerIds.newUnregistered(new SecureRandom()),
                         (short) 0,
                         ends,
                         partitioning == Partitioning.AS_EXPORTED,
-                        true));
+                        true,
+                        maxRecordBytes));
         ownProducer = Optional.of(next);
         isOwnProducerIdle = false;
         return next;
@@ -488,6 +520,13 @@ final class Loader {
                         .filter(from -> from.records() == number)
                         .ifPresent(from -> warnOfGrowth(file, share, from.last().growth()));
                 warnIfMoved(file, part.producer(), number, share);
+                if (part.producer().cuts(share)) {
+                    report.warn(
+                            file.source().path(),
+                            "line " + share.line()
+                                    + ": the record is too large for the topic, so it is stored in pieces."
+                                    + " Records of up to 4.4 MB stay whole if max.message.bytes allows them.");
+                }
                 for (InputRecord stored : part.producer().stored(share)) {
                     sender.add(number, futureTimes.corrected(file, stored));
                 }

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.MixedLines;
+import io.tidemark.cli.input.Pieces;
 import io.tidemark.cli.input.RecordHashes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -26,11 +28,30 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
      * @param startOffsets where each partition ended before the first record. Partitions that were added later get none.
      * @param keepsPartitions whether the part was begun with --keep-partitions
      * @param splitsMixedLines false up to release 0.12.0, which stored a JSON line and the text around it as one record
+     * @param maxRecordBytes present for a followed log, whose larger records are stored in pieces
      */
-    record Producer(long id, short epoch, List<Long> startOffsets, boolean keepsPartitions, boolean splitsMixedLines) {
+    record Producer(
+            long id,
+            short epoch,
+            List<Long> startOffsets,
+            boolean keepsPartitions,
+            boolean splitsMixedLines,
+            OptionalInt maxRecordBytes) {
         /** Returns what is stored for a record of the file. Each run must count the same records in a partition. */
         List<InputRecord> stored(InputRecord input) {
-            return splitsMixedLines ? MixedLines.split(input) : List.of(input);
+            List<InputRecord> records = splitsMixedLines ? MixedLines.split(input) : List.of(input);
+            if (maxRecordBytes.isEmpty()) {
+                return records;
+            }
+            return records.stream()
+                    .flatMap(record -> Pieces.of(record, maxRecordBytes.getAsInt()).stream())
+                    .toList();
+        }
+
+        /** Returns whether a record of the file is stored in pieces because of the limit of the topic. */
+        boolean cuts(InputRecord input) {
+            return input.record().payloadBytes() > maxRecordBytes.orElse(Integer.MAX_VALUE)
+                    && stored(input).size() > MixedLines.split(input).size();
         }
 
         /** Each run must choose the same partition, so only the record and its number decide. */
@@ -53,7 +74,10 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
                             .map(JsonNode::asLong)
                             .toList(),
                     note.path("keeps_partitions").asBoolean(),
-                    note.path("splits_mixed_lines").asBoolean());
+                    note.path("splits_mixed_lines").asBoolean(),
+                    note.has("max_record_bytes")
+                            ? OptionalInt.of(note.path("max_record_bytes").asInt())
+                            : OptionalInt.empty());
         }
     }
 
@@ -113,6 +137,7 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
         if (producer.splitsMixedLines()) {
             note.put("splits_mixed_lines", true);
         }
+        producer.maxRecordBytes().ifPresent(bytes -> note.put("max_record_bytes", bytes));
         return note;
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.InputSummary;
+import io.tidemark.produce.ProduceLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -21,6 +22,8 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     static final String FUTURE_LIMIT = "message.timestamp.after.max.ms";
 
     private static final int DEFAULT_MAX_BATCH_BYTES = 1 << 20;
+
+    private static final int MIN_RECORD_BYTES = 100;
 
     /** A record that expires sooner would be gone before anyone has read it. */
     private static final Duration MIN_LIFE = Duration.ofHours(1);
@@ -41,8 +44,9 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         if (isFeed || files.stream().anyMatch(file -> file.maxTimestampMs() > now.toEpochMilli())) {
             configs.put(FUTURE_LIMIT, Long.toString(Long.MAX_VALUE));
         }
-        long batchBytes =
-                files.stream().mapToLong(InputSummary::largestRecordBytes).max().orElse(0) + OVERHEAD_BYTES;
+        long largestBytes =
+                files.stream().mapToLong(InputSummary::largestRecordBytes).max().orElse(0);
+        long batchBytes = Math.min(largestBytes, ProduceLimits.MAX_RECORD_BYTES) + OVERHEAD_BYTES;
         if (batchBytes > DEFAULT_MAX_BATCH_BYTES) {
             configs.put("max.message.bytes", Long.toString(batchBytes));
         }
@@ -89,12 +93,36 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         return Long.parseLong(configs.getOrDefault(config, "-1"));
     }
 
-    /** Throws if the topic would expire, compact, restamp or reject a record of the file. */
+    /** Returns the size of the largest record that a load can write. */
+    int maxRecordBytes() {
+        return Math.clamp(
+                number("max.message.bytes") - OVERHEAD_BYTES, MIN_RECORD_BYTES, ProduceLimits.MAX_RECORD_BYTES);
+    }
+
+    boolean expiresSoon(InputSummary file, Instant now) {
+        long retentionMs = number("retention.ms");
+        return retentionMs >= 0 && now.plus(MIN_LIFE).toEpochMilli() - file.minTimestampMs() > retentionMs;
+    }
+
+    void requireRetains(InputSummary file, Instant now) {
+        refuseIf(
+                expiresSoon(file, now),
+                "delete the records, because they are older than its retention",
+                "retention.ms=-1");
+    }
+
+    void requireFitsLargestRecord(InputSummary file) {
+        long batchBytes = file.largestRecordBytes() + OVERHEAD_BYTES;
+        refuseIf(
+                batchBytes > number("max.message.bytes"),
+                "reject the large record on line " + file.largestRecordLine(),
+                "max.message.bytes=" + batchBytes);
+    }
+
+    /** Throws if the topic would compact or restamp a record of the file, or has no room for it or for its time. */
     void requireKeeps(InputSummary file, long newestMs, Instant now) {
         long ageMs = now.toEpochMilli() - file.minTimestampMs();
-        long retentionMs = number("retention.ms");
         long retentionBytes = number("retention.bytes");
-        long batchBytes = file.largestRecordBytes() + OVERHEAD_BYTES;
         String any = "=" + Long.MAX_VALUE;
         String policy = configs.getOrDefault("cleanup.policy", "").replace(" ", "");
         // The policy alone would start a retention that has had no effect so far.
@@ -107,10 +135,6 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
                 "replace the times of the records",
                 "message.timestamp.type=CreateTime");
         refuseIf(
-                retentionMs >= 0 && ageMs + MIN_LIFE.toMillis() > retentionMs,
-                "delete the records, because they are older than its retention",
-                "retention.ms=-1");
-        refuseIf(
                 retentionBytes >= 0 && file.bytes() / partitions > retentionBytes,
                 "delete records, because there are too many bytes",
                 "retention.bytes=-1");
@@ -122,10 +146,6 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
                 newestMs - now.toEpochMilli() > number(FUTURE_LIMIT),
                 "reject records from the future",
                 FUTURE_LIMIT + any);
-        refuseIf(
-                batchBytes > number("max.message.bytes"),
-                "reject the large record on line " + file.largestRecordLine(),
-                "max.message.bytes=" + batchBytes);
     }
 
     private void refuseIf(boolean isWrong, String effect, String remedy) {

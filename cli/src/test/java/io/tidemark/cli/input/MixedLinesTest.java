@@ -3,6 +3,7 @@ package io.tidemark.cli.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Exhaustive;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -68,11 +69,63 @@ class MixedLinesTest {
                 .containsExactly(entry);
     }
 
-    @Test
-    void endlessTextIsCutIntoRecordsOfAThousandLines() {
-        List<String> records = stored("-", FIRST + "\n" + "oops\n".repeat(3_001), "--other-times=join");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "> node svc.js\n"})
+    void endlessTextIsCutIntoRecordsOfAThousandLines(String banner) {
+        List<String> records = stored("-", banner + FIRST + "\n" + "oops\n".repeat(3_001));
 
-        assertThat(records).map(record -> record.lines().count()).containsExactly(1L, 1_000L, 1_000L, 1_000L, 1L);
+        assertThat(records).map(record -> record.lines().count()).endsWith(1L, 1_000L, 1_000L, 1_000L, 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "> node svc.js\n"})
+    void endlessLineOfTextIsCutToo(String banner) {
+        List<String> records = stored("-", banner + FIRST + "\n" + "x".repeat(750_000) + "\n");
+
+        assertThat(records).map(record -> record.length() - "1000  ".length()).endsWith(250_000, 250_000, 250_000, 12);
+    }
+
+    @Test
+    @Exhaustive
+    void twentyMegabytesOfTextWithTimesCanFollowTheLastJsonLine() {
+        String line = "2024-05-20T10:13:22Z ERROR " + "x".repeat(10_000) + "\n";
+
+        assertThat(stored("-", FIRST + "\n" + line.repeat(2_000)).size()).isEqualTo(2_001);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2024-05-20 10:00:00 starting migration",
+                "10:13:21 retrying",
+                "May 20 10:13:21 host sshd[7]: closed",
+                "05/06/2024 10:13:21 INFO due",
+                "2024-05-20 10:13:21 IST ERROR failed",
+                "2024-02-30T00:00:00Z ERROR no such day"
+            })
+    void textWithADoubtfulTimeGetsThatOfTheJsonLineAbove(String line) {
+        String text = line + "\n  at here";
+
+        for (String option : List.of("--zone=UTC", "--skip-bad")) {
+            assertThat(stored("-", FIRST + "\n" + text + "\n" + SECOND + "\n", option))
+                    .containsExactly("1000 ann " + FIRST, "1000 ann " + text, "2000 bob " + SECOND);
+        }
+    }
+
+    @Test
+    void textWithADoubtfulTimeIsAlsoAcceptedBelowABanner() {
+        String text = "2024-05-20 10:00:00 starting migration";
+
+        assertThat(stored("-", "> node svc.js\n" + (FIRST + "\n").repeat(3) + text + "\n"))
+                .endsWith("1000 ann " + text);
+    }
+
+    @Test
+    void textInTheHourThatTheClocksRepeatIsAccepted() {
+        String text = "{\"time\":\"2024-10-27T00:29:00Z\"}\n2024-10-27 02:30:00 ERROR failed\n";
+
+        assertThat(stored("-", text.replace("{", "{\"user\":1,"), "--zone=Europe/Berlin"))
+                .hasSize(2);
     }
 
     @ParameterizedTest

@@ -22,6 +22,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -41,7 +42,8 @@ class BatchesInFlightIT {
     void createTopicAndProducer(@TempDir Path directory) {
         rig = new LoadRig(SERVER.url(), directory, 1);
         JsonNode answer = rig.api().json(ApiCall.json("POST", "/producers", JsonNodeFactory.instance.objectNode()));
-        producer = new Part.Producer(answer.path("producer_id").asLong(), (short) 0, List.of(0L), false, false);
+        producer = new Part.Producer(
+                answer.path("producer_id").asLong(), (short) 0, List.of(0L), false, false, OptionalInt.empty());
     }
 
     @Test

@@ -88,6 +88,19 @@ final class LoadAfterErasureIT {
         assertThat(result.err()).contains("has deleted records since this load began");
     }
 
+    @Test
+    void erasureIsReportedOnlyForTheFileThatHasLostARecord() {
+        rig.append(FILE, rows(9, 1));
+        rig.load(FILE, KEY);
+        erase("u3");
+        rig.append("app.log", "2024-03-10T08:15:00Z started\n");
+        rig.load("app.log");
+        rig.append("app.log", "2024-03-10T08:16:00Z stopped\n");
+
+        assertThat(rig.load("app.log").out()).contains("Already loaded").doesNotContain("deleted");
+        assertThat(rig.load(FILE, KEY).out()).contains("may be deleted").doesNotContain("delete this topic");
+    }
+
     private static String rows(int count, int padding) {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(i -> "{\"time\":\"2024-03-09T08:15:00Z\",\"user\":\"u" + i + "\",\"text\":\""

@@ -15,10 +15,12 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class LoadHistoryTest {
-    private static final Part.Producer PRODUCER = new Part.Producer(1000, (short) 2, List.of(5L, 0L), false, false);
+    private static final Part.Producer PRODUCER =
+            new Part.Producer(1000, (short) 2, List.of(5L, 0L), false, false, OptionalInt.empty());
 
     private static final String GOLDEN_NOTE = """
         {"from": {

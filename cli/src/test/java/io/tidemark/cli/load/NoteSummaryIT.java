@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -220,7 +221,10 @@ class NoteSummaryIT {
                 new NewRecord(TIME.toEpochMilli(), Optional.empty(), Optional.of(Bytes.utf8(line(number))), List.of());
         hashes.add(new InputRecord(number, record, true));
         Part part = Part.of(
-                from, hashes, LastValue.Growth.LINES, new Part.Producer(1, (short) number, List.of(0L), false, false));
+                from,
+                hashes,
+                LastValue.Growth.LINES,
+                new Part.Producer(1, (short) number, List.of(0L), false, false, OptionalInt.empty()));
         ObjectNode note = history.beginNote(part, LOG, LoadHistory.STILL_GROWING, TIME);
         history.take(note);
         return note.put("topic_id", topic.id()).toString();

@@ -1,0 +1,59 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.common.Bytes;
+import io.tidemark.record.NewRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Cuts a record of text that is too large into several. An unfinished load must get the same pieces from its next run,
+ * so these rules must not change.
+ */
+public final class Pieces {
+    private Pieces() {}
+
+    /** Returns records of at most this size, with the same time. They end at a line end if possible. */
+    public static List<InputRecord> of(InputRecord input, int maxBytes) {
+        NewRecord whole = input.record();
+        if (whole.payloadBytes() <= maxBytes) {
+            return List.of(input);
+        }
+        // A huge key would leave no space. It comes from a field, so the text still has it.
+        Optional<Bytes> key = whole.key().filter(bytes -> bytes.size() <= maxBytes / 2);
+        int maxValueBytes = maxBytes - key.map(Bytes::size).orElse(0);
+        Bytes text = input.value();
+        List<InputRecord> pieces = new ArrayList<>();
+        int start = 0;
+        while (start < text.size()) {
+            int end = endOfPiece(text, start, start + maxValueBytes);
+            Bytes value = text.slice(start, end - start);
+            pieces.add(input.with(new NewRecord(whole.timestampMs(), key, Optional.of(value), whole.headers())));
+            start = end;
+            while (start < text.size() && text.at(start) == '\n') {
+                start++;
+            }
+        }
+        return pieces;
+    }
+
+    private static int endOfPiece(Bytes text, int start, int limit) {
+        if (limit >= text.size()) {
+            return text.size();
+        }
+        for (int end = limit; end > start; end--) {
+            if (text.at(end) == '\n') {
+                return end;
+            }
+        }
+        int end = limit;
+        while (isInsideCharacter(text, end)) {
+            end--;
+        }
+        return end;
+    }
+
+    private static boolean isInsideCharacter(Bytes utf8, int position) {
+        return (utf8.at(position) & 0xC0) == 0x80;
+    }
+}
