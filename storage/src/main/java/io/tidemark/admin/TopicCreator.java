@@ -83,12 +83,16 @@ final class TopicCreator {
             return UncachedTopicReader.nameTaken(name, existing.get());
         }
         Instant now = items.now(environment.clock()).truncatedTo(ChronoUnit.MILLIS);
-        return request.topic(
-                        name,
-                        TopicId.random(environment.random()),
-                        now,
-                        name.isInternal() ? TopicDefaults.KAFKA : defaults)
+        return request.topic(name, TopicId.random(environment.random()), now, defaultsFor(name))
                 .then(tableRules::checkNew);
+    }
+
+    private TopicDefaults defaultsFor(TopicName name) {
+        if (name.isInternal()) {
+            return TopicDefaults.KAFKA;
+        }
+        // Nobody chooses this topic's configs, so compressed checkpoints would rule out a rollback unnoticed.
+        return name.value().equals(TopicName.LOAD_CHECKPOINTS) ? defaults.withPlainSegments() : defaults;
     }
 
     private ResultOrError<Topic> create(Topic topic) {

@@ -33,6 +33,13 @@ public record TopicDefaults(int partitionCount, Map<String, String> configs) {
         }
     }
 
+    /** Returns these defaults without compressed segments. */
+    public TopicDefaults withPlainSegments() {
+        Map<String, String> others = new HashMap<>(configs);
+        others.remove(TopicConfig.SEGMENT_COMPRESSION);
+        return new TopicDefaults(partitionCount, others);
+    }
+
     /** Returns these defaults with compressed segments, unless they choose otherwise. */
     public TopicDefaults withCompressedSegments() {
         Map<String, String> all = new HashMap<>(configs);

@@ -12,6 +12,9 @@ import java.util.Set;
 public record TopicName(String value) implements Comparable<TopicName> {
     public static final int MAX_LENGTH = 249;
 
+    /** The topic in which the CLI's {@code load} keeps its checkpoints. */
+    public static final String LOAD_CHECKPOINTS = "tidemark-loads";
+
     private static final Set<String> INTERNAL =
             Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 

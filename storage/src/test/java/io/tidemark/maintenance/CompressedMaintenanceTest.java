@@ -49,7 +49,12 @@ final class CompressedMaintenanceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"orders, false, ZSTD", "orders, true, NONE", "__consumer_offsets, false, NONE"})
+    @CsvSource({
+        "orders, false, ZSTD",
+        "orders, true, NONE",
+        "__consumer_offsets, false, NONE",
+        "tidemark-loads, false, NONE"
+    })
     void newTopicIsCompressedUnlessItIsLocalOrInternal(String name, boolean isLocal, SegmentCompression expected) {
         TestEnvironment env = new TestEnvironment(1);
         TestProcess process = env.process(isLocal ? new FaultInjector().local() : new FaultInjector());

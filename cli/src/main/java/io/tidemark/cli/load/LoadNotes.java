@@ -8,6 +8,7 @@ import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * server leaves out those of other topics, and a start reads only what follows the newest {@link NoteSummary}.
  */
 final class LoadNotes {
-    static final String TOPIC = "tidemark-loads";
+    static final String TOPIC = TopicName.LOAD_CHECKPOINTS;
     static final String PARTITION = ApiCall.topicPath(TOPIC) + "/partitions/0";
 
     /** Begins each query for notes. Another program's open transaction must not hide a note, not even from its writer. */
