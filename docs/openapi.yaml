@@ -4523,12 +4523,12 @@ components:
               from_offset: {type: integer, format: int64, minimum: 0}
               to_offset: {type: integer, format: int64, minimum: 0}
         size_bytes:
-          description: upper limit for the size of all batches
+          description: The size of all batches. Removed records leave it when maintenance has deleted them and has recounted the partition.
           type: integer
           format: int64
           minimum: 0
         stored_bytes:
-          description: "`size_bytes`, less what merges have saved by compressing segments. Neither number falls after a compaction, a trim or retention by time."
+          description: The space that these batches take after the compression of segments.
           type: integer
           format: int64
           minimum: 0

@@ -23,9 +23,10 @@ import java.util.stream.Stream;
  * @param tail references to the newest batches, in offset order and without gaps. The first of these batches begins at
  *     the offset where the pages end ({@link Offsets#sealed}).
  * @param fencing values that an append checks, so that a stale append cannot commit
- * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
- * @param savedBytes how many of those bytes the compression of segments has saved. Merges add to this number, and
- *     retention corrects it together with the size. It is not stored while it is 0.
+ * @param sizeBytes total size of all batches. Appends add to it. Removed records stay in it until the next recount.
+ * @param savedBytes how much of that size the compression of segments saves. Merges add to it, and a recount corrects
+ *     it. It is absent until the first segment is compressed.
+ * @param sizeCount says whether these two numbers need a recount
  * @param producers the state of each idempotent producer, by producer id
  * @param layout the format version of the head. It becomes 3 when the first {@link BatchReference.Run} is appended.
  */
@@ -36,6 +37,7 @@ public record PartitionHead(
         Fencing fencing,
         long sizeBytes,
         long savedBytes,
+        SizeCount sizeCount,
         Map<Long, ProducerState> producers,
         OpenTransactions transactions,
         long layout) {
@@ -147,7 +149,17 @@ public record PartitionHead(
             long sizeBytes,
             Map<Long, ProducerState> producers,
             OpenTransactions transactions) {
-        this(offsets, tail, timeIndex, fencing, sizeBytes, 0, producers, transactions, BatchReference.layoutOf(tail));
+        this(
+                offsets,
+                tail,
+                timeIndex,
+                fencing,
+                sizeBytes,
+                0,
+                SizeCount.NONE,
+                producers,
+                transactions,
+                BatchReference.layoutOf(tail));
     }
 
     /**
@@ -277,7 +289,8 @@ public record PartitionHead(
         OpenTransactions open = begun.map(transaction ->
                         transactions.with(transaction, state.newestOffset().orElseThrow()))
                 .orElse(transactions);
-        return new PartitionHead(offsets, tail, timeIndex, fencing, sizeBytes, savedBytes, states, open, layout);
+        return new PartitionHead(
+                offsets, tail, timeIndex, fencing, sizeBytes, savedBytes, sizeCount, states, open, layout);
     }
 
     /** Returns the largest record timestamp, or -1 if there is none. Can be too high after records were deleted. */
@@ -313,6 +326,7 @@ public record PartitionHead(
         if (savedBytes != 0) {
             item.set(SAVED, ItemValue.of(savedBytes));
         }
+        sizeCount.encodeInto(item);
         if (!offsets.dropped().ranges().isEmpty()) {
             item.set(DROPPED, encode(offsets.dropped()));
         }
@@ -381,6 +395,7 @@ public record PartitionHead(
                         attributes.optionalText(LEADER_TOKEN)),
                 attributes.number(SIZE),
                 attributes.numberOrZero(SAVED.attribute()),
+                SizeCount.decode(attributes),
                 ProducerStateCodec.decode(attributes),
                 OpenTransactions.decode(attributes),
                 attributes.version());

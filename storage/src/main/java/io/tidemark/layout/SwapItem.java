@@ -185,6 +185,11 @@ public record SwapItem(
                 .orElse(NONE);
     }
 
+    /** Works like {@link #read}, but saves the request if the partition has never had a segment. */
+    public static SwapItem readIfMerged(ItemStore items, PartitionId partition, PartitionHead head) {
+        return head.offsets().merged() == 0 ? NONE : read(items, partition);
+    }
+
     /** Stores this item with a new revision, and returns it. Returns empty if the stored one has changed since it was read. */
     public Optional<SwapItem> write(ItemStore items, PartitionId partition, RandomGenerator random) {
         SwapItem next = withRevision(random.nextLong(1, Long.MAX_VALUE));

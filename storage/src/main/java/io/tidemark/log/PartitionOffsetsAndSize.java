@@ -5,7 +5,7 @@ import io.tidemark.layout.PartitionHead;
 /**
  * The offsets and the size of a partition.
  *
- * @param sizeBytes total size of all batches. It can be too high, because compaction does not reduce this value.
+ * @param sizeBytes total size of all batches. Removed records stay in it until maintenance recounts it.
  * @param storedBytes how much space these batches take in the store, where segments can be compressed
  * @param hasErasures whether the partition has ever had an order to erase the history of a key
  */
@@ -13,7 +13,7 @@ public record PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes, 
     static PartitionOffsetsAndSize of(PartitionHead head) {
         return new PartitionOffsetsAndSize(
                 PartitionOffsets.of(head),
-                head.sizeBytes(),
+                Math.max(0, head.sizeBytes()),
                 head.storedBytes(),
                 head.offsets().erased() > 0);
     }

@@ -377,7 +377,8 @@ public final class MaintenanceRunner {
                                         limited,
                                         stores.objects(),
                                         time,
-                                        request.steps().contains(MaintenanceStepName.ADD_PLACES))))
+                                        request.steps().contains(MaintenanceStepName.ADD_PLACES)),
+                                new RecountSizeStep(limited, environment.clock())))
                 .only(request.steps());
     }
 }

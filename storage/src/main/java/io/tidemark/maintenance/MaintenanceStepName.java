@@ -17,6 +17,7 @@ public enum MaintenanceStepName {
     INDEX_KEYS("index-keys"),
     OFFLOAD_PRODUCERS("offload-producers"),
     ADD_PLACES("add-places"),
+    RECOUNT_SIZE("recount-size"),
     PURGE("purge"),
     SWEEP("sweep");
 

@@ -75,7 +75,7 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
         long savedBytes = segment.sizeBytes() - segment.storedBytes();
         if (savedBytes != 0) {
             // An update cannot add to an attribute that may be absent. The condition keeps other merges out. If
-            // retention corrects the number in between, its next correction repairs it.
+            // the number was corrected in between, the recount that follows each merge repairs it.
             update.set(PartitionHead.SAVED, ItemValue.of(before.savedBytes() + savedBytes));
         }
         return switch (new PartitionHeadStore(items).update(partition, update.build())) {

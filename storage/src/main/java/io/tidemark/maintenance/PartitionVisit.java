@@ -51,10 +51,12 @@ final class PartitionVisit {
     /**
      * Returns whether this step may run now. After throttling, no step runs. Removing and merging wait for a rebuild of
      * the time index, because they delete what it still has to read. A join must not stop the pass of another run.
+     * A recount waits until the other steps have finished, because their remaining work would outdate it.
      */
     boolean allows(MaintenanceStepName step) {
         return !isThrottled
                 && !(isPassOvertaken && step == MaintenanceStepName.JOIN)
+                && (isFinished || step != MaintenanceStepName.RECOUNT_SIZE)
                 && (isIndexCurrent || !step.waitsForIndex());
     }
 

@@ -60,15 +60,17 @@ final class RetentionStep implements MaintenanceStep {
     }
 
     /**
-     * Applies size-based retention, and stores the exact size of the log in the head. Returns empty if nothing has
-     * changed.
+     * Applies size-based retention, and stores the exact size of the log in the head. Otherwise each visit would read
+     * the whole log again until the next {@linkplain RecountSizeStep recount}. Returns empty if nothing has changed.
      */
     private Optional<MaintenanceStepResult> apply(MaintenanceStepInput job, RetentionPlanner.SizePlan plan) {
         PartitionHead head = job.head();
         long correction = plan.remainingBytes() - head.sizeBytes();
         if (plan.low() > head.offsets().low()) {
-            ItemUpdate.Builder update =
-                    LogStartUpdateBuilder.move(head, plan.low()).add(PartitionHead.SIZE, correction);
+            // A recount in between would have made the same correction.
+            ItemUpdate.Builder update = LogStartUpdateBuilder.move(head, plan.low())
+                    .when(head.sizeCount().unchangedCondition())
+                    .add(PartitionHead.SIZE, correction);
             correctSavedBytes(update, head, plan);
             return Optional.of(commit(job, update));
         }
@@ -100,7 +102,7 @@ final class RetentionStep implements MaintenanceStep {
         return switch (heads.update(job.partition(), update.build())) {
             case ConditionalWriteResult.Applied(var head) -> new MaintenanceStepResult.Done(head, true);
             case ConditionalWriteResult.ConditionFailed<?> _ ->
-                new MaintenanceStepResult.Skipped("the log start was moved meanwhile");
+                new MaintenanceStepResult.Skipped("the log start or the size was changed meanwhile");
         };
     }
 }

@@ -45,6 +45,10 @@ public record Item(Map<String, ItemValue> attributes) {
                 valueAt(atMost.path())
                         .filter(value -> value instanceof ItemValue.Number number && number.value() <= atMost.value())
                         .isPresent();
+            case ItemCondition.AtLeast atLeast ->
+                valueAt(atLeast.path())
+                        .filter(value -> value instanceof ItemValue.Number number && number.value() >= atLeast.value())
+                        .isPresent();
             case ItemCondition.ListShorterThan shorter ->
                 valueAt(shorter.path())
                         .filter(value -> value instanceof ItemValue.Sequence list

@@ -17,6 +17,9 @@ public sealed interface ItemCondition {
     /** True if the item's value at the path is a number, and this number is at most {@code value}. */
     record AtMost(AttributePath path, long value) implements ItemCondition {}
 
+    /** True if the item's value at the path is a number, and this number is at least {@code value}. */
+    record AtLeast(AttributePath path, long value) implements ItemCondition {}
+
     /** True if the item's value at the path is a list with fewer than {@code size} elements. */
     record ListShorterThan(AttributePath path, int size) implements ItemCondition {}
 
@@ -30,6 +33,10 @@ public sealed interface ItemCondition {
 
     static ItemCondition atMost(AttributePath path, long value) {
         return new AtMost(path, value);
+    }
+
+    static ItemCondition atLeast(AttributePath path, long value) {
+        return new AtLeast(path, value);
     }
 
     static ItemCondition listShorterThan(AttributePath path, int size) {

@@ -139,9 +139,9 @@ final class ReferencedObjectFinder {
                         .map(entry -> LogSegment.decode(entry.key(), entry.item()));
         boolean hasObsoleteSegments =
                 first.filter(segment -> segment.lastOffset() < low).isPresent();
-        boolean needsSwaps = head.get().offsets().merged() > 0
-                && (first.filter(segment -> segment.hasRecordsBelow(low)).isPresent()
-                        || hasSwapWork(unchecked, head.get(), objectCutoffMs));
+        boolean needsTrim =
+                first.filter(segment -> segment.hasRecordsBelow(low)).isPresent();
+        boolean hasSegmentWork = needsTrim || needsSwapOrRecount(unchecked, head.get(), objectCutoffMs);
         boolean needsKeys = topic.config().hasKeyIndex()
                 && new KeyFileSweep(items, objects, partition).repair(head.get().offsets());
         return Optional.of(new CheckedPartition(
@@ -149,7 +149,7 @@ final class ReferencedObjectFinder {
                 partition,
                 head.get(),
                 hasObsoletePages || hasObsoleteSegments,
-                needsSwaps || needsKeys || hasOrders(partition, head.get())));
+                hasSegmentWork || needsKeys || hasOrders(partition, head.get())));
     }
 
     /**
@@ -178,10 +178,11 @@ final class ReferencedObjectFinder {
         }
     }
 
-    private boolean hasSwapWork(UncheckedPartition partition, PartitionHead head, long timeMs) {
+    private boolean needsSwapOrRecount(UncheckedPartition partition, PartitionHead head, long timeMs) {
         try {
-            return SwapItem.read(items, partition.id())
-                    .hasWork(head, partition.topic().config(), Instant.ofEpochMilli(timeMs));
+            SwapItem swaps = SwapItem.readIfMerged(items, partition.id(), head);
+            return swaps.hasWork(head, partition.topic().config(), Instant.ofEpochMilli(timeMs))
+                    || !head.sizeCount().isCurrent(head.offsets(), swaps);
         } catch (UnreadableItemException e) {
             // The visit reports it. The item names no batch object, so the sweep can go on.
             return true;

@@ -1,6 +1,7 @@
 package io.tidemark.store;
 
 import static io.tidemark.store.ItemCondition.absent;
+import static io.tidemark.store.ItemCondition.atLeast;
 import static io.tidemark.store.ItemCondition.atMost;
 import static io.tidemark.store.ItemCondition.equal;
 import static io.tidemark.store.ItemCondition.listShorterThan;
@@ -40,6 +41,8 @@ interface ItemConditionContract extends ItemStoreTestMethods {
             atMost(AttributePath.of("n"), 5),
             atMost(AttributePath.of("n"), 6),
             atMost(AttributePath.of("m", "k"), 3),
+            atLeast(AttributePath.of("n"), 5),
+            atLeast(AttributePath.of("n"), -6),
             listShorterThan(AttributePath.of("l"), 4),
             listShorterThan(AttributePath.of("m", "k.x"), 2));
 
@@ -56,6 +59,8 @@ interface ItemConditionContract extends ItemStoreTestMethods {
             atMost(AttributePath.of("n"), 4),
             atMost(AttributePath.of("m", "k"), 2),
             atMost(AttributePath.of("t"), 9),
+            atLeast(AttributePath.of("n"), 6),
+            atLeast(AttributePath.of("t"), 0),
             listShorterThan(AttributePath.of("l"), 3),
             listShorterThan(AttributePath.of("l"), 2),
             listShorterThan(AttributePath.of("t"), 9),
@@ -68,6 +73,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
             equal(AttributePath.of("none"), ItemValue.Sequence.EMPTY),
             atMost(AttributePath.of("none"), Long.MAX_VALUE),
             atMost(AttributePath.of("m", "none"), Long.MAX_VALUE),
+            atLeast(AttributePath.of("none"), Long.MIN_VALUE),
             listShorterThan(AttributePath.of("none"), 9),
             listShorterThan(AttributePath.of("m", "none"), 9));
 

@@ -95,6 +95,7 @@ final class DynamoExpressions {
             case ItemCondition.Equals equals ->
                 path(equals.path()) + " = " + value(DynamoItemConverter.of(equals.value()));
             case ItemCondition.AtMost atMost -> path(atMost.path()) + " <= " + number(atMost.value());
+            case ItemCondition.AtLeast atLeast -> path(atLeast.path()) + " >= " + number(atLeast.value());
             case ItemCondition.ListShorterThan shorter -> {
                 String list = path(shorter.path());
                 yield listTypeCondition(list) + " AND size(" + list + ") < " + number(shorter.size());

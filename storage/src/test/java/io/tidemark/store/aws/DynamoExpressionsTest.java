@@ -28,6 +28,7 @@ class DynamoExpressionsTest {
                 List.of(ItemCondition.equal(HIGH, ItemValue.of(5)), "#0 = :0"),
                 List.of(ItemCondition.equal(PRODUCER, ItemValue.of("x")), "#0.#1 = :0"),
                 List.of(ItemCondition.atMost(HIGH, 9), "#0 <= :0"),
+                List.of(ItemCondition.atLeast(HIGH, 9), "#0 >= :0"),
                 List.of(ItemCondition.listShorterThan(TAIL, 96), "attribute_type(#0, :0) AND size(#0) < :1"));
     }
 
