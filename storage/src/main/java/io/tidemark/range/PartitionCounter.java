@@ -24,6 +24,9 @@ final class PartitionCounter {
     /** The partitions that are counted together read this much at once. */
     private static final int STEP_BYTES = 8 << 20;
 
+    /** A higher ratio counts as this one, because each step that is on its way needs a thread. */
+    private static final int MAX_COMPRESSION_RATIO = 4;
+
     /** A larger record fits no page of the HTTP API, and is not searched there either. */
     private static final int MAX_SEARCHED_RECORD_BYTES = 6 << 20;
 
@@ -134,11 +137,15 @@ final class PartitionCounter {
         if (listed.isEmpty()) {
             return;
         }
-        finishStarted(maxStepsAhead - 1);
-        while (!started.isEmpty() && downloads.roomBytes() < unreadListedBytes) {
+        // The downloads hold stored bytes. So the same memory has room for more steps of compressed segments.
+        long storedBytes =
+                toRead(listed).stream().mapToLong(BatchByteRange::storedBytes).sum();
+        int compressionRatio = Math.clamp(unreadListedBytes / Math.max(1, storedBytes), 1, MAX_COMPRESSION_RATIO);
+        finishStarted(maxStepsAhead * compressionRatio - 1);
+        while (!started.isEmpty() && downloads.roomBytes() < storedBytes) {
             finishStarted(started.size() - 1);
         }
-        if (overlaps && duty != Duty.ESTIMATE && !budget.isSpent(query) && downloads.roomBytes() >= unreadListedBytes) {
+        if (overlaps && duty != Duty.ESTIMATE && !budget.isSpent(query) && downloads.roomBytes() >= storedBytes) {
             budget.spend(unreadListedBytes);
             downloads.start(BatchByteRange.inObjects(toRead(listed)), 1, executor);
             started.add(listed);

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the waits, GETs and bytes of long searches. A thousand records are one MB, and their search takes 17 ms. */
@@ -122,6 +123,21 @@ final class OverlappingSearchTest {
         assertThat(tested).hasValue(all);
         assertThat(cost.bytes()).isEqualTo((long) all / TimedLog.RECORDS_PER_BATCH * TimedLog.BATCH_BYTES);
         assertCost(cost, waitMs, gets);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ZSTD_SEGMENTS", "ZSTD_SEGMENTS_8"})
+    void histogramOfCompressedSegmentsUsesItsMemoryForStoredBytes(SampleLog sample) {
+        TimedLog log = sample.log();
+        RemoteProcess process = new RemoteProcess(log);
+        RangeQuery query = slowSearch(log, process, Order.PARTITION, offset -> offset % 10 == 0);
+
+        RemoteProcess.Cost cost =
+                process.cost(() -> assertThat(count(process.tidemark, query)).isEqualTo(7_040));
+
+        assertThat(mostMemory.get()).isGreaterThan(EarlyDownloads.MAX_BYTES / 2);
+        assertThat(cost.bytes()).isLessThan(260L * 70_400);
+        assertCost(cost, 160, 72);
     }
 
     @Test
