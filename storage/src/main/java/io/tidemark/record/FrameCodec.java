@@ -6,6 +6,7 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
+import io.tidemark.concurrent.WorkMemory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -32,8 +33,15 @@ public final class FrameCodec {
 
     private FrameCodec() {}
 
-    /** Returns one frame. It has a checksum, and its header has the plain size. */
+    /**
+     * Returns one frame. It has a checksum, and its header has the plain size. A large frame waits for
+     * {@link WorkMemory}, which covers zstd's buffer and the copy of the result.
+     */
     public static Bytes compress(Bytes plain) {
+        return WorkMemory.PROCESS.call(2L * maxStoredBytes(plain.size()), () -> compressNow(plain));
+    }
+
+    private static Bytes compressNow(Bytes plain) {
         ByteBuffer source = plain.sharedWritableBuffer();
         byte[] frame = new byte[maxStoredBytes(plain.size())];
         int size = COMPRESSORS.call(zstd ->

@@ -2,6 +2,7 @@ package io.tidemark.maintenance.compaction;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.Frames;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.record.FrameCodec;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.topic.SegmentCompression;
@@ -54,6 +55,10 @@ final class SegmentOutput implements AutoCloseable {
             writer.orElseThrow().append(batch);
             return;
         }
+        if (batch.size() >= LogSegment.BLOCK_SIZE_BYTES && !pending.isEmpty()) {
+            // In a frame of its own, a large batch needs no copy, and a lookup of its neighbors does not download it.
+            endFrame();
+        }
         sizeBytes += batch.size();
         pendingBytes += batch.size();
         if (!isCompressed) {
@@ -72,7 +77,9 @@ final class SegmentOutput implements AutoCloseable {
     }
 
     private void endFrame() {
-        Bytes content = Bytes.concat(pending);
+        // A batch that stays in the sample is copied for the same reason as a pending one.
+        boolean staysInSample = sizeBytes < SAMPLE_BYTES;
+        Bytes content = pending.size() == 1 && !staysInSample ? pending.getFirst() : Bytes.concat(pending);
         pending.clear();
         pendingBytes = 0;
         frameEnds.add(sizeBytes);
