@@ -12,7 +12,6 @@ import io.tidemark.topic.SegmentCompression;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -118,6 +117,14 @@ public record LogSegment(
             this(baseOffset, position, maxTimestampMs, Optional.empty());
         }
     }
+
+    /**
+     * A block, with the values that follow from its neighbors.
+     *
+     * @param lastOffset the last offset that the block can contain, because the next block begins after it
+     * @param frames empty if the segment is not compressed
+     */
+    public record BlockRange(Block block, long sizeBytes, long lastOffset, Optional<Frames> frames) {}
 
     /**
      * What a segment remembers about the swaps that have produced it.
@@ -274,24 +281,26 @@ public record LogSegment(
         return sum;
     }
 
-    /**
-     * Returns the frames of each block, in the order of the blocks; empty for each block of an uncompressed segment.
-     */
-    public List<Optional<Frames>> framesOfBlocks() {
-        if (compression() == SegmentCompression.NONE) {
-            return Collections.nCopies(blocks.size(), Optional.empty());
-        }
-        List<Optional<Frames>> frames = new ArrayList<>(blocks.size());
+    /** Returns each block with its end and its frames, in offset order. */
+    public List<BlockRange> blockRanges() {
+        List<BlockRange> ranges = new ArrayList<>(blocks.size());
         int storedPosition = 0;
         for (int i = 0; i < blocks.size(); i++) {
             Block block = blocks.get(i);
-            long end = i + 1 == blocks.size() ? sizeBytes : blocks.get(i + 1).position();
-            int storedBytes = block.storedBytes().orElseThrow();
-            frames.add(Optional.of(new Frames(
-                    block.position(), Math.toIntExact(end - block.position()), storedPosition, storedBytes)));
-            storedPosition += storedBytes;
+            boolean isLast = i + 1 == blocks.size();
+            long end = isLast ? sizeBytes : blocks.get(i + 1).position();
+            long blockBytes = end - block.position();
+            Optional<Frames> frames = Optional.empty();
+            if (block.storedBytes().isPresent()) {
+                int storedBytes = block.storedBytes().getAsInt();
+                frames = Optional.of(
+                        new Frames(block.position(), Math.toIntExact(blockBytes), storedPosition, storedBytes));
+                storedPosition += storedBytes;
+            }
+            ranges.add(new BlockRange(
+                    block, blockBytes, isLast ? lastOffset : blocks.get(i + 1).baseOffset() - 1, frames));
         }
-        return frames;
+        return ranges;
     }
 
     /** Returns the key of this segment's object. */

@@ -73,7 +73,8 @@ public sealed interface Places {
             Packer packer = new Packer(Math.min(spans.size(), MAX_PACKED_BYTES));
             int count = 0;
             while (count < spans.size() && packer.hasRoomFor(spans.get(count))) {
-                packer.add(spans.get(count++));
+                packer.add(spans.get(count));
+                count++;
             }
             return new InSegment(
                     segment.beginOffset(), segment.firstOffset(), segment.object(), spans.subList(0, count));

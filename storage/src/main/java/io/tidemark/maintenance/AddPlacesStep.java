@@ -106,8 +106,9 @@ final class AddPlacesStep implements MaintenanceStep {
             Map<Integer, Frames> framesByEnd = new LinkedHashMap<>();
             SpanCollector spans = new SpanCollector(framesByEnd::containsKey);
             for (List<BatchByteRange> chunk : BatchLoader.chunks(job.partition(), List.of(segment), 0)) {
-                loader.loadWithFrames(chunk, frame -> framesByEnd.put(frame.end(), frame))
-                        .forEach(spans::add);
+                BatchLoader.FramedBatches loaded = loader.loadWithFrames(chunk);
+                loaded.frames().forEach(frame -> framesByEnd.put(frame.end(), frame));
+                loaded.batches().forEach(spans::add);
             }
             entries.mergeWithPlaces(spans.finish(List.copyOf(framesByEnd.values())));
         } catch (CorruptBatchException | StalePartitionHeadException e) {

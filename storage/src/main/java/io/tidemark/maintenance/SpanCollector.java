@@ -1,6 +1,7 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.Frames;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.Span;
 import io.tidemark.record.StoredBatch;
@@ -14,8 +15,11 @@ import java.util.function.IntPredicate;
  * with its frame, so that a lookup downloads only one.
  */
 final class SpanCollector {
-    /** A span and its slot in the list. */
-    private static final int SPAN_HEAP_BYTES = 56;
+    /** A span, its slot in the list, and the {@code Optional} with its frame. */
+    private static final int SPAN_HEAP_BYTES = 80;
+
+    /** A frame, and the entries for it in the writer's list and set. */
+    private static final int FRAME_HEAP_BYTES = 100;
 
     private final IntPredicate endsFrameAt;
     private final List<Span> rising = new ArrayList<>();
@@ -27,9 +31,14 @@ final class SpanCollector {
         this.endsFrameAt = endsFrameAt;
     }
 
-    /** Returns the most memory that the spans of a segment need. Two neighbours are too large to be one span. */
+    /**
+     * Returns the most memory that the spans and frames of a segment need. Two neighboring spans within a frame are too
+     * large to be one, and the end of each frame can add a span. Each block can add a frame that is not full.
+     */
     static long heapBytes(long segmentBytes) {
-        return (2 * segmentBytes / Span.MAX_JOINED_BYTES + 1) * SPAN_HEAP_BYTES;
+        long frames = segmentBytes / Frames.FULL_BYTES + segmentBytes / LogSegment.BLOCK_SIZE_BYTES + 1;
+        long spans = 2 * segmentBytes / Span.MAX_JOINED_BYTES + frames;
+        return spans * SPAN_HEAP_BYTES + frames * FRAME_HEAP_BYTES;
     }
 
     /** Takes the next batch. It must get all batches of the object, in their order. */

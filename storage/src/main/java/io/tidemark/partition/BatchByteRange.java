@@ -108,24 +108,24 @@ public record BatchByteRange(
     }
 
     private static List<BatchByteRange> of(PartitionId partition, LogSegment segment) {
-        List<LogSegment.Block> blocks = segment.blocks();
-        List<BatchByteRange> ranges = new ArrayList<>(blocks.size());
         String objectKey = segment.objectKey(partition);
-        List<Optional<Frames>> frames = segment.framesOfBlocks();
-        for (int i = 0; i < blocks.size(); i++) {
-            LogSegment.Block block = blocks.get(i);
-            boolean isLast = i + 1 == blocks.size();
-            long end = isLast ? segment.sizeBytes() : blocks.get(i + 1).position();
-            long lastOffset = isLast ? segment.lastOffset() : blocks.get(i + 1).baseOffset() - 1;
-            ranges.add(new BatchByteRange(
-                    new BatchSource.Stored(objectKey, block.position(), ContentKind.BLOCK, frames.get(i)),
-                    Math.toIntExact(end - block.position()),
-                    block.baseOffset(),
-                    lastOffset,
-                    block.records(),
-                    block.maxTimestampMs()));
+        List<BatchByteRange> ranges = new ArrayList<>(segment.blocks().size());
+        for (LogSegment.BlockRange block : segment.blockRanges()) {
+            ranges.add(of(objectKey, block));
         }
         return ranges;
+    }
+
+    /** Returns a block of the segment with this object as a range. */
+    public static BatchByteRange of(String objectKey, LogSegment.BlockRange range) {
+        LogSegment.Block block = range.block();
+        return new BatchByteRange(
+                new BatchSource.Stored(objectKey, block.position(), ContentKind.BLOCK, range.frames()),
+                Math.toIntExact(range.sizeBytes()),
+                block.baseOffset(),
+                range.lastOffset(),
+                block.records(),
+                block.maxTimestampMs());
     }
 
     /** Returns a span of a segment as a range. It is read like a small block. */

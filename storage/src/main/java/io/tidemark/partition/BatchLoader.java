@@ -18,8 +18,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -133,46 +131,55 @@ public final class BatchLoader {
 
     /** Works like {@link #load(List, ByteBuffer)}, but returns a list of batches for each range. */
     public List<List<StoredBatch>> loadEach(List<BatchByteRange> ranges, ByteBuffer target) {
-        return loadEach(ranges, target, (_, _) -> {});
-    }
-
-    /** Works like {@link #load(List)} for whole blocks, and also passes each of their frames to {@code eachFrame}. */
-    public List<StoredBatch> loadWithFrames(List<BatchByteRange> blocks, Consumer<Frames> eachFrame) {
-        List<StoredBatch> batches = new ArrayList<>();
-        loadEach(
-                        blocks,
-                        ByteBuffer.allocate(sizeBytes(blocks)),
-                        (frames, stored) -> frames.split(stored).forEach(eachFrame))
-                .forEach(batches::addAll);
-        return batches;
-    }
-
-    /** @param afterDecompression gets the frames of each compressed range, and their stored bytes */
-    private List<List<StoredBatch>> loadEach(
-            List<BatchByteRange> ranges, ByteBuffer target, BiConsumer<Frames, Bytes> afterDecompression) {
         List<List<BatchByteRange>> groups =
                 !objects.isLocal() && ranges.stream().anyMatch(isDownloaded)
                         ? ranges.stream().map(List::of).toList()
                         : adjacent(ranges);
-        // Objects on this machine are read one by one, straight into the buffer. Objects in S3 or DynamoDB are first
-        // downloaded in parallel.
-        Optional<Iterator<Optional<Bytes>>> downloads =
-                objects.isLocal() ? Optional.empty() : Optional.of(download(groups));
+        Optional<Iterator<Optional<Bytes>>> downloads = downloadIfRemote(groups);
         List<List<StoredBatch>> batches = new ArrayList<>(ranges.size());
         int position = 0;
         for (List<BatchByteRange> group : groups) {
             ByteBuffer part = target.slice(position, sizeBytes(group));
             position += part.capacity();
             if (group.get(0).frames().isPresent()) {
-                decompressAll(group, readFrames(group, downloads), part, afterDecompression);
+                decompressAll(group, readFrames(group, downloads), part);
             } else {
                 readPlain(group.get(0), downloads, part);
             }
-            part.flip();
-            for (BatchByteRange range : group) {
-                batches.add(split(range, part));
-                part.position(part.position() + range.sizeBytes());
-            }
+            batches.addAll(splitAll(group, part.flip()));
+        }
+        return batches;
+    }
+
+    /** @param frames each single frame that has these batches; none if they are not compressed */
+    public record FramedBatches(List<StoredBatch> batches, List<Frames> frames) {}
+
+    /** Works like {@link #load(List)} for consecutive whole blocks of one segment, and also returns their frames. */
+    public FramedBatches loadWithFrames(List<BatchByteRange> blocks) {
+        if (blocks.getFirst().frames().isEmpty()) {
+            return new FramedBatches(load(blocks), List.of());
+        }
+        List<List<BatchByteRange>> groups = adjacent(blocks);
+        Optional<Iterator<Optional<Bytes>>> downloads = downloadIfRemote(groups);
+        List<StoredBatch> batches = new ArrayList<>();
+        List<Frames> frames = new ArrayList<>();
+        for (List<BatchByteRange> group : groups) {
+            Bytes stored = readFrames(group, downloads);
+            ByteBuffer plain = ByteBuffer.allocate(sizeBytes(group));
+            decompressAll(group, stored, plain);
+            splitAll(group, plain.flip()).forEach(batches::addAll);
+            Frames first = group.getFirst().frames().orElseThrow();
+            Frames all = new Frames(first.position(), sizeBytes(group), first.storedPosition(), storedBytes(group));
+            frames.addAll(all.split(stored));
+        }
+        return new FramedBatches(batches, frames);
+    }
+
+    private static List<List<StoredBatch>> splitAll(List<BatchByteRange> group, ByteBuffer bytes) {
+        List<List<StoredBatch>> batches = new ArrayList<>(group.size());
+        for (BatchByteRange range : group) {
+            batches.add(split(range, bytes));
+            bytes.position(bytes.position() + range.sizeBytes());
         }
         return batches;
     }
@@ -184,12 +191,19 @@ public final class BatchLoader {
                 && SmallObjectItem.key(stored.objectKey()).isPresent();
     }
 
-    private Iterator<Optional<Bytes>> download(List<List<BatchByteRange>> groups) {
+    /**
+     * Downloads objects from S3 or DynamoDB in parallel. Returns empty for objects on this machine, which are read one by
+     * one, straight into the buffer.
+     */
+    private Optional<Iterator<Optional<Bytes>>> downloadIfRemote(List<List<BatchByteRange>> groups) {
+        if (objects.isLocal()) {
+            return Optional.empty();
+        }
         List<ObjectRange> objectRanges = new ArrayList<>(groups.size());
         for (List<BatchByteRange> group : groups) {
             inObject(group).ifPresent(objectRanges::add);
         }
-        return downloader.apply(objectRanges).iterator();
+        return Optional.of(downloader.apply(objectRanges).iterator());
     }
 
     private static Optional<ObjectRange> inObject(List<BatchByteRange> group) {
@@ -235,8 +249,7 @@ public final class BatchLoader {
         }
     }
 
-    private static void decompressAll(
-            List<BatchByteRange> group, Bytes stored, ByteBuffer target, BiConsumer<Frames, Bytes> afterDecompression) {
+    private static void decompressAll(List<BatchByteRange> group, Bytes stored, ByteBuffer target) {
         int position = 0;
         for (BatchByteRange range : group) {
             Frames frames = range.frames().orElseThrow();
@@ -247,7 +260,6 @@ public final class BatchLoader {
                     throw damaged("its object ends early");
                 }
                 decompress(range, frames, own, target);
-                afterDecompression.accept(frames, own);
             } catch (CorruptBatchException e) {
                 throw withSource(range, e).at(range.baseOffset());
             }

@@ -146,7 +146,9 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
                 .orElse(deliveries >= queue.config().deliveryCountLimit() ? LIMIT_REACHED : REJECTED);
         List<RecordHeader> headers = new ArrayList<>(content.headers());
         headers.removeIf(header -> header.name().startsWith(DeadLetterNames.QUEUE_HEADER_PREFIX));
-        headers.add(header("topic", queue.topic().name()));
+        headers.add(new RecordHeader(
+                DeadLetterNames.QUEUE_ORIGIN_HEADER,
+                Optional.of(Bytes.utf8(queue.topic().name().value()))));
         headers.add(header("partition", partition.number()));
         headers.add(header("offset", offset));
         headers.add(header("group", queue.group()));

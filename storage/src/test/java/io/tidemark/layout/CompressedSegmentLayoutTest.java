@@ -2,9 +2,11 @@ package io.tidemark.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
@@ -12,6 +14,7 @@ import io.tidemark.topic.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,7 +74,8 @@ final class CompressedSegmentLayoutTest {
         assertThat(MERGED.objectKey(PARTITION)).endsWith("/00000000000000000042.log.zst");
         assertThat(MERGED.sizeBytes()).isEqualTo(300_000);
         assertThat(MERGED.storedBytes()).isEqualTo(79_000);
-        assertThat(MERGED.framesOfBlocks())
+        assertThat(MERGED.blockRanges())
+                .extracting(LogSegment.BlockRange::frames)
                 .containsExactly(Optional.of(new Frames(0, 262_200, 0, 70_000)), Optional.of(LAST));
     }
 
@@ -138,5 +142,20 @@ final class CompressedSegmentLayoutTest {
         assertThat(plain.attribute("saved")).isEmpty();
         assertThat(head.savedBytes()).isEqualTo(7);
         assertThat(head.encode()).isEqualTo(saved);
+    }
+
+    @Test
+    void headStoresItsLastRecountInTwoOptionalAttributes() {
+        ItemKey key = PartitionHead.key(PARTITION);
+        Item plain = PartitionHead.empty(0).encode();
+        Item small = new StoredItemExample(key, plain).with("counted", ItemValue.of(7));
+        Item large = new StoredItemExample(key, small).with("countedAt", ItemValue.of(9));
+
+        assertThat(Stream.of(plain, small, large).map(item -> PartitionHead.decode(key, item)))
+                .extracting(PartitionHead::sizeCount, PartitionHead::encode)
+                .containsExactly(
+                        tuple(SizeCount.NONE, plain),
+                        tuple(new SizeCount(7, 0), small),
+                        tuple(new SizeCount(7, 9), large));
     }
 }

@@ -149,7 +149,8 @@ final class CompressedReadTest {
         LogSegment segment = log.onlySegment(ZSTD);
         log.replace(
                 segment,
-                object -> damage.apply(object, segment.framesOfBlocks().get(1).orElseThrow()));
+                object -> damage.apply(
+                        object, segment.blockRanges().get(1).frames().orElseThrow()));
         List<BatchByteRange> blocks = BatchByteRange.of(log.partition, segment);
         long offset = blocks.get(1).baseOffset();
         BatchLoader loader = new BatchLoader(log.objects());
@@ -179,7 +180,7 @@ final class CompressedReadTest {
         log.replace(
                 segment,
                 object -> Damage.TOO_MUCH_CONTENT.apply(
-                        object, segment.framesOfBlocks().getFirst().orElseThrow()));
+                        object, segment.blockRanges().getFirst().frames().orElseThrow()));
         List<BatchByteRange> block =
                 List.of(BatchByteRange.of(log.partition, segment).getFirst().cutTo(cutBytes));
         BatchLoader loader = new BatchLoader(log.objects());

@@ -5,7 +5,9 @@ import io.tidemark.common.KafkaError;
 import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
+import io.tidemark.layout.LogSegment.BlockRange;
 import io.tidemark.layout.RecordSummary;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.FrameCodec;
@@ -32,7 +34,7 @@ record SegmentAudit(
      */
     void check(LogSegment segment) {
         String where = partition.name() + " segment " + segment.beginOffset();
-        List<BlockRange> blocks = blocks(segment);
+        List<BlockRange> blocks = segment.blockRanges();
         if (!areInOrder(blocks)) {
             findings.add(AuditRule.SEGMENT_MATCHES_ITEM, where, "its blocks are not in order");
             return;
@@ -44,7 +46,7 @@ record SegmentAudit(
         List<SpanAudit> spans = index.spansOf(segment);
         boolean isIntact = true;
         Iterator<BlockRange> next =
-                objects.along(blocks.iterator(), range -> partition.deep() ? List.of(range.in(key)) : List.of());
+                objects.along(blocks.iterator(), range -> partition.deep() ? List.of(inObject(key, range)) : List.of());
         while (next.hasNext()) {
             BlockRange range = next.next();
             findings.countBatch();
@@ -77,7 +79,7 @@ record SegmentAudit(
     /** Returns what {@link #check} reads of a segment, without the blocks of a large one. */
     List<ObjectRange> rangesOf(LogSegment segment) {
         List<ObjectRange> ranges = new ArrayList<>();
-        if (!segment.blocks().isEmpty() && areInOrder(blocks(segment))) {
+        if (!segment.blocks().isEmpty() && areInOrder(segment.blockRanges())) {
             ranges.add(endOf(segment.objectKey(partition.id()), segment.storedBytes()));
             ranges.addAll(partition.deep() ? EarlyDownloads.blocksIfSmall(partition.id(), segment) : List.of());
         }
@@ -88,31 +90,8 @@ record SegmentAudit(
         return new ObjectRange(key, sizeBytes - 1, 2);
     }
 
-    /**
-     * A block of a segment, and where it ends.
-     *
-     * @param end position in the plain segment of the first byte after the block
-     * @param lastOffset the last offset that the block can contain, because the next block begins after it
-     */
-    private record BlockRange(Block block, long end, long lastOffset, Optional<Frames> frames) {
-        ObjectRange in(String key) {
-            return frames.map(stored -> new ObjectRange(key, stored.storedPosition(), stored.storedBytes()))
-                    .orElseGet(() -> new ObjectRange(key, block.position(), Math.toIntExact(end - block.position())));
-        }
-    }
-
-    private static List<BlockRange> blocks(LogSegment segment) {
-        List<Block> blocks = segment.blocks();
-        List<Optional<Frames>> frames = segment.framesOfBlocks();
-        List<BlockRange> ranges = new ArrayList<>();
-        for (int i = 0; i + 1 < blocks.size(); i++) {
-            Block next = blocks.get(i + 1);
-            ranges.add(new BlockRange(blocks.get(i), next.position(), next.baseOffset() - 1, frames.get(i)));
-        }
-        if (!blocks.isEmpty()) {
-            ranges.add(new BlockRange(blocks.getLast(), segment.sizeBytes(), segment.lastOffset(), frames.getLast()));
-        }
-        return ranges;
+    private static ObjectRange inObject(String key, BlockRange block) {
+        return BatchByteRange.of(key, block).inObject().orElseThrow();
     }
 
     private static boolean areInOrder(List<BlockRange> ranges) {
@@ -120,7 +99,7 @@ record SegmentAudit(
             return false;
         }
         return ranges.stream()
-                .allMatch(range -> range.end() > range.block().position()
+                .allMatch(range -> range.sizeBytes() > 0
                         && range.lastOffset() >= range.block().baseOffset());
     }
 
@@ -143,8 +122,8 @@ record SegmentAudit(
     private boolean checkContent(String key, BlockRange range, List<SpanAudit> spans) {
         Block block = range.block();
         String where = partition.name() + " block " + block.baseOffset();
-        Optional<Bytes> read = objects.get(range.in(key));
-        if (read.isEmpty() || read.get().size() < range.in(key).length()) {
+        Optional<Bytes> read = objects.get(inObject(key, range));
+        if (read.isEmpty() || read.get().size() < inObject(key, range).length()) {
             findings.add(AuditRule.OBJECT_IS_COMPLETE, where, "object " + key + " is too short");
             return false;
         }

@@ -4,6 +4,7 @@ import static io.tidemark.topic.SegmentCompression.NONE;
 import static io.tidemark.topic.SegmentCompression.ZSTD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
@@ -20,6 +21,7 @@ import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.TopicId;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,11 +104,43 @@ final class SegmentWriterTest {
                 .containsExactly(7.0, 7.0, 7.0, 5.0, 7.0, 7.0, 7.0, 5.0);
         Bytes stored =
                 objects.get(segment.objectKey(partition), 0, Integer.MAX_VALUE).orElseThrow();
-        assertThat(segment.framesOfBlocks().stream()
-                        .map(Optional::orElseThrow)
+        assertThat(segment.blockRanges().stream()
+                        .map(range -> range.frames().orElseThrow())
                         .flatMap(block ->
                                 block.split(stored.slice(block.storedPosition(), block.storedBytes())).stream()))
                 .containsExactlyElementsOf(frames);
+    }
+
+    @Test
+    void batchOfABlocksSizeHasAFrameOfItsOwn() {
+        add(2, 100, 1_000);
+        add(1, 100, LogSegment.BLOCK_SIZE_BYTES);
+
+        write(objects, ZSTD);
+
+        assertThat(frames)
+                .extracting(Frames::sizeBytes)
+                .containsExactly(
+                        2 * batches.getFirst().sizeBytes(), batches.getLast().sizeBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 1_500})
+    void largeBatchIsCompressedWithoutACopy(int smallBatchesBefore) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Bytes large = Bytes.wrap(new byte[8 << 20]);
+        try (SegmentOutput output = new SegmentOutput(ZSTD, _ -> objects.write("segment"))) {
+            for (int i = 0; i < smallBatchesBefore; i++) {
+                output.append(large.slice(0, 1_000), false, false);
+            }
+            long before = threads.getCurrentThreadAllocatedBytes();
+
+            output.append(large, false, true);
+
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+                    .as("only zstd's buffer has the full size")
+                    .isLessThan(large.size() * 3L / 2);
+        }
     }
 
     @ParameterizedTest

@@ -65,8 +65,11 @@ final class CompressedRepairTest {
     void repairGivesUpOnlyTheDamagedBlockAndFollowsTheConfig(SegmentCompression before, SegmentCompression wanted) {
         LogSegment segment = threeBlocks(before);
         LogSegment.Block second = segment.blocks().get(1);
-        int position =
-                segment.framesOfBlocks().get(1).map(Frames::storedPosition).orElse(second.position());
+        int position = segment.blockRanges()
+                .get(1)
+                .frames()
+                .map(Frames::storedPosition)
+                .orElse(second.position());
         log.damageObject(segment.objectKey(log.partition), position + 20_000);
         assertThat(log.audit().findings()).extracting(AuditFinding::rule).containsExactly(AuditRule.BATCH_IS_VALID);
         log.configure(wanted);

@@ -59,8 +59,7 @@ public final class ApiVersionsApi {
             return reply(request.getErrorResponse(0, Errors.INVALID_REQUEST.exception()));
         }
         // A client names the cluster and the node that it expects at this address (KIP-1242). Only the cluster is
-        // compared,
-        // because a server also answers for its lanes and for the bootstrap address, which have other node ids.
+        // compared, because a server also responds for its lanes and the bootstrap address, which have other node ids.
         String expectedClusterId = request.data().clusterId();
         if (expectedClusterId != null && !expectedClusterId.equals(clusterId)) {
             return reply(request.getErrorResponse(0, Errors.REBOOTSTRAP_REQUIRED.exception()));
