@@ -1,10 +1,12 @@
 package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.SeededTestRunner;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
@@ -76,6 +79,50 @@ final class OffsetCommitsMatchKafkaIT {
         assertThat(offsetsRead(server.bootstrapServers(), server::restart, steps))
                 .as("%s", steps)
                 .isEqualTo(offsetsRead(KafkaBroker.running().bootstrapServers(), () -> {}, steps));
+    }
+
+    @Test
+    void producerCommitsAnOffsetOfARecreatedTopic() throws Exception {
+        commitBeforeAndAfterRecreation(server.bootstrapServers());
+    }
+
+    /** This is why Tidemark withholds TxnOffsetCommit version 6. Announce it once this test fails with a newer client. */
+    @Test
+    void producerCannotCommitAnOffsetOfARecreatedTopicOnKafka() {
+        assertThatThrownBy(() ->
+                        commitBeforeAndAfterRecreation(KafkaBroker.running().bootstrapServers()))
+                .isInstanceOf(TimeoutException.class)
+                .hasMessageContaining("SendOffsetsToTransaction");
+    }
+
+    private static void commitBeforeAndAfterRecreation(String servers) throws Exception {
+        String name = "recreated-" + UUID.randomUUID();
+        TopicPartition partition = new TopicPartition(name, 0);
+        Map<String, Object> settings = Map.of("bootstrap.servers", servers, "group.id", name, "transactional.id", name);
+        try (Admin admin = Admin.create(settings);
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+            try {
+                producer.initTransactions();
+                for (long offset : List.of(10L, 1L)) {
+                    admin.createTopics(List.of(new NewTopic(name, 1, (short) 1)))
+                            .all()
+                            .get();
+                    producer.beginTransaction();
+                    producer.sendOffsetsToTransaction(
+                            Map.of(partition, new OffsetAndMetadata(offset)), consumer.groupMetadata());
+                    producer.commitTransaction();
+                    assertThat(consumer.committed(Set.of(partition)).values()).extracting(OffsetAndMetadata::offset).containsExactly(offset);
+                    admin.deleteTopics(List.of(name)).all().get();
+                }
+            } catch (TimeoutException e) {
+                e.printStackTrace();
+                throw e;
+            } finally {
+                // A normal close would wait for the request that is being retried.
+                producer.close(Duration.ZERO);
+            }
+        }
     }
 
     private static List<Step> randomSteps(Random random) {
