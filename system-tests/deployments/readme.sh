@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # Runs the deploy commands of the module's README on the emulator. .ci/run has built the package.
+#
+# usage: readme.sh [SCRIPT]     The script then runs with the folder of the applied example as its argument.
 set -euo pipefail
 # shellcheck source=infra/offline.sh
 . infra/offline.sh
@@ -17,6 +19,8 @@ export AWS_ENDPOINT_URL=$TIDEMARK_TEST_ENDPOINT
 # infra/emulator/provider_override.tf says why S3 Control needs the emulator as its proxy.
 export AWS_ENDPOINT_URL_S3_CONTROL=http://emulator.invalid HTTP_PROXY=$TIDEMARK_TEST_ENDPOINT
 export TF_CLI_ARGS_init="-no-color ${init[*]:1}" TF_CLI_ARGS_apply=-no-color
-cd "$copy"
-bash -ec "$commands" <<<yes | grep -E '^api_url = "https://'
+(cd "$copy" && bash -ec "$commands" <<<yes) | grep -E '^api_url = "https://'
 echo "readme: the deploy commands work"
+if [ $# -gt 0 ]; then
+    "$1" "$copy/infra/modules/tidemark/examples/minimal"
+fi
