@@ -36,7 +36,8 @@ final class ServerOnRemoteStoreIT {
                         .as(topic)
                         .isEqualTo("zstd");
             }
-            assertThat(admin.describeConfigs(List.of(broker)).all().get().values()).flatExtracting(Config::entries)
+            assertThat(admin.describeConfigs(List.of(broker)).all().get().values())
+                    .flatExtracting(Config::entries)
                     .extracting(ConfigEntry::name)
                     .contains("num.partitions")
                     .doesNotContain(TopicConfig.SEGMENT_COMPRESSION);

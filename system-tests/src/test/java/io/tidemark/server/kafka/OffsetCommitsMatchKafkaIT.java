@@ -1,7 +1,6 @@
 package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
@@ -83,46 +82,43 @@ final class OffsetCommitsMatchKafkaIT {
 
     @Test
     void producerCommitsAnOffsetOfARecreatedTopic() throws Exception {
-        commitBeforeAndAfterRecreation(server.bootstrapServers());
+        assertThat(offsetsCommittedAroundRecreation(server.bootstrapServers())).containsExactly(10L, 1L);
     }
 
-    /** This is why Tidemark withholds TxnOffsetCommit version 6. Announce it once this test fails with a newer client. */
+    /** This is why Tidemark withholds TxnOffsetCommit version 6. Announce it once a newer client fails this test. */
     @Test
-    void producerCannotCommitAnOffsetOfARecreatedTopicOnKafka() {
-        assertThatThrownBy(() ->
-                        commitBeforeAndAfterRecreation(KafkaBroker.running().bootstrapServers()))
-                .isInstanceOf(TimeoutException.class)
-                .hasMessageContaining("SendOffsetsToTransaction");
+    void producerCannotCommitAnOffsetOfARecreatedTopicOnKafka() throws Exception {
+        assertThat(offsetsCommittedAroundRecreation(KafkaBroker.running().bootstrapServers())).containsExactly(10L);
     }
 
-    private static void commitBeforeAndAfterRecreation(String servers) throws Exception {
+    /** One producer commits 10, and then 1 for a new topic of the same name. Returns the commits that did not time out. */
+    private static List<Long> offsetsCommittedAroundRecreation(String servers) throws Exception {
         String name = "recreated-" + UUID.randomUUID();
         TopicPartition partition = new TopicPartition(name, 0);
         Map<String, Object> settings = Map.of("bootstrap.servers", servers, "group.id", name, "transactional.id", name);
+        List<Long> committed = new ArrayList<>();
+        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         try (Admin admin = Admin.create(settings);
                 var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-            try {
-                producer.initTransactions();
-                for (long offset : List.of(10L, 1L)) {
-                    admin.createTopics(List.of(new NewTopic(name, 1, (short) 1)))
-                            .all()
-                            .get();
-                    producer.beginTransaction();
+            producer.initTransactions();
+            for (long offset : List.of(10L, 1L)) {
+                admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all().get();
+                producer.beginTransaction();
+                try {
                     producer.sendOffsetsToTransaction(
                             Map.of(partition, new OffsetAndMetadata(offset)), consumer.groupMetadata());
-                    producer.commitTransaction();
-                    assertThat(consumer.committed(Set.of(partition)).values()).extracting(OffsetAndMetadata::offset).containsExactly(offset);
-                    admin.deleteTopics(List.of(name)).all().get();
+                } catch (TimeoutException _) {
+                    break;
                 }
-            } catch (TimeoutException e) {
-                e.printStackTrace();
-                throw e;
-            } finally {
-                // A normal close would wait for the request that is being retried.
-                producer.close(Duration.ZERO);
+                producer.commitTransaction();
+                consumer.committed(Set.of(partition)).values().forEach(read -> committed.add(read.offset()));
+                admin.deleteTopics(List.of(name)).all().get();
             }
+        } finally {
+            // A normal close would wait for the request that is being retried.
+            producer.close(Duration.ZERO);
         }
+        return committed;
     }
 
     private static List<Step> randomSteps(Random random) {
