@@ -88,7 +88,8 @@ final class OffsetCommitsMatchKafkaIT {
     /** This is why Tidemark withholds TxnOffsetCommit version 6. Announce it once a newer client fails this test. */
     @Test
     void producerCannotCommitAnOffsetOfARecreatedTopicOnKafka() throws Exception {
-        assertThat(offsetsCommittedAroundRecreation(KafkaBroker.running().bootstrapServers())).containsExactly(10L);
+        assertThat(offsetsCommittedAroundRecreation(KafkaBroker.running().bootstrapServers()))
+                .containsExactly(10L);
     }
 
     /** One producer commits 10, and then 1 for a new topic of the same name. Returns the commits that did not time out. */
@@ -102,7 +103,9 @@ final class OffsetCommitsMatchKafkaIT {
                 var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             producer.initTransactions();
             for (long offset : List.of(10L, 1L)) {
-                admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all().get();
+                admin.createTopics(List.of(new NewTopic(name, 1, (short) 1)))
+                        .all()
+                        .get();
                 producer.beginTransaction();
                 try {
                     producer.sendOffsetsToTransaction(
