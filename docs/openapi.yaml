@@ -3292,7 +3292,8 @@ components:
       description: |
         The format for extracting fields from a value that is not JSON, or a JSON array of up to 10 formats to try in
         order. A format is `lambda`, `logfmt`, `access`, `json`, `none` or a pattern. The default is
-        `["lambda","logfmt","access"]`. An unencoded `+` is a space. See `docs/reference/reading.md#log-lines`.
+        `["lambda","logfmt","access"]`. An unencoded `+` is a space. The parameter may change between pages. See
+        `docs/reference/reading.md#log-lines`.
       schema: {type: string}
       example: <_> job <name> took <ms> ms
     range_contains:
@@ -4769,6 +4770,9 @@ components:
         last_error:
           description: why the last call failed; empty if it succeeded
           type: string
+        error_name:
+          description: only if a replay waits because of its conditions, with INVALID_CONDITION or DECIMAL_MARK_NEEDED
+          $ref: "#/components/schemas/ErrorName"
         retry_at:
           description: after a failure, the earliest time of the next try, as RFC 3339
           type: string
@@ -6040,6 +6044,7 @@ components:
         Only with the parameter `fields`: the JSON of each field as a string, so that no digit is lost. A missing field
         is left out, and several values become an array. `key`, a whole `value` and a header are JSON strings. It is null
         if the record is too large, or if no field was found and the value is neither JSON nor in a format of `parse`.
+        It is absent if the record fits into a response only without it.
       type: [object, "null"]
       additionalProperties: {type: string}
       examples:

@@ -143,9 +143,10 @@ export class RowMerge {
       throw new TidemarkError(`There are more than ${this.#maxGroups} groups. ${smaller}`);
     }
     if (this.#entries > maxEntries) {
+      const start = this.#kinds.includes("tally") ? "Round percentiles with digits: 3, ask" : "Ask";
       throw new TidemarkError(
         `There are more than ${maxEntries} different values in the percentiles and distinct counts.` +
-          " Round percentiles with digits: 3, ask for fewer groups or fewer records, or raise maxGroups." +
+          ` ${start} for fewer groups or fewer records, or raise maxGroups.` +
           " For many more, query the topic's Iceberg table.",
       );
     }

@@ -44,6 +44,7 @@ class RowMerge:
         self._merges = [(index, merges[kind]) for index, kind in enumerate(kinds, 1)]
         self._empty = [0] + [None] * len(kinds)
         self._entries = self._chars = 0
+        self._has_percentiles = "tally" in kinds
         self._groups: dict[Key, list[Any]] = {} if key_width else {(): self._empty.copy()}
 
     def add(self, rows: Iterable[list[Any]]) -> None:
@@ -98,9 +99,10 @@ class RowMerge:
         if len(self._groups) > self._max_groups:
             raise TidemarkError(f"There are more than {self._max_groups} groups. {smaller}")
         if self._entries > (limit := _ENTRIES_PER_GROUP * self._max_groups):
+            start = "Round percentiles with digits=3, ask" if self._has_percentiles else "Ask"
             raise TidemarkError(
                 f"There are more than {limit} different values in the percentiles and distinct counts."
-                " Round percentiles with digits=3, ask for fewer groups or fewer records, or raise max_groups."
+                f" {start} for fewer groups or fewer records, or raise max_groups."
                 " For many more, query the topic's Iceberg table."
             )
         if self._chars > (limit := _CHARS_PER_GROUP * self._max_groups):

@@ -29,6 +29,8 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
     private static final int TOO_LARGE = 4;
     private static final int HAS_FIELDS = 8;
 
+    private static final int MAX_RECORDS_BYTES = HttpLimits.MAX_BINARY_BYTES - RangePageJson.MAX_PROGRESS_BYTES;
+
     /** Partition, offset, timestamp, flags, and the number of headers. */
     private static final int RECORD_FRAME_BYTES = 4 + 8 + 8 + 1 + 4;
 
@@ -39,10 +41,21 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
     static PageLimits limits(int maxRecords, Function<StoredRecord, Optional<Bytes>> fields, RequestDeadline deadline) {
         return new PageLimits(
                 maxRecords,
-                HttpLimits.MAX_BINARY_BYTES - RangePageJson.MAX_PROGRESS_BYTES,
-                record -> sizeOf(record, fields.apply(record))
-                        + OBJECT_BYTES * (1L + record.headers().size()),
+                MAX_RECORDS_BYTES,
+                record -> countedSize(record, fitting(record, fields.apply(record))),
                 deadline);
+    }
+
+    private static long countedSize(StoredRecord record, Optional<Bytes> fields) {
+        return sizeOf(record, fields) + OBJECT_BYTES * (1L + record.headers().size());
+    }
+
+    /** A record that has no room for its fields comes without them. */
+    private static Optional<Bytes> fitting(StoredRecord record, Optional<Bytes> fields) {
+        if (fields.isPresent() && countedSize(record, fields) > MAX_RECORDS_BYTES) {
+            return Optional.empty();
+        }
+        return fields;
     }
 
     static BinaryRangePage of(RangePage page, boolean follows, int maxParallel, boolean isCompacted) {
@@ -53,7 +66,7 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
         List<Optional<Bytes>> ofRecords = new ArrayList<>(records.size());
         long size = sizeOf(Optional.of(progress));
         for (RangeRecord found : records) {
-            Optional<Bytes> json = fields.apply(found.record());
+            Optional<Bytes> json = fitting(found.record(), fields.apply(found.record()));
             ofRecords.add(found.isTooLarge() ? json.map(_ -> FieldSelection.UNREADABLE) : json);
             size += sizeOf(found.record(), ofRecords.getLast());
         }

@@ -6,7 +6,9 @@ import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.search.Condition;
 import io.tidemark.api.search.EventFilter;
+import io.tidemark.common.ErrorName;
 import io.tidemark.common.KafkaError;
+import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.RecordFilter;
 import io.tidemark.delivery.RecordFilter.Verdict;
@@ -38,21 +40,24 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
             QueryParameters compiled = PatternFilter.withoutWhere(fields);
             if (!fields.flag(WILDCARDS) && hasWildcard(fields)) {
                 throw fields.invalid(
-                        "where",
-                        "has a * that was no wildcard when this replay was started."
-                                + " Delete the replay, and start it again with the value in double quotes");
+                                "where",
+                                "has a * that was no wildcard when this replay was started."
+                                        + " Delete the replay, and start it again with the value in double quotes")
+                        .named(ErrorName.INVALID_CONDITION);
             }
             return ResultOrError.of(RangeFilters.of(compiled, schemas)
                     .<RecordFilter>map(read -> delivered -> test(read, withoutMark(delivered.record())))
                     .orElse(RecordFilter.ALL));
         } catch (HttpErrorException e) {
-            return ResultOrError.failure(KafkaError.INVALID_REQUEST, String.valueOf(e.getMessage()));
+            return ResultOrError.failure(new KafkaErrorDetails(
+                    KafkaError.INVALID_REQUEST, String.valueOf(e.getMessage()), List.of(), e.errorName()));
         }
     }
 
-    private static boolean hasWildcard(QueryParameters fields) {
-        return fields.texts("where").stream()
-                .flatMap(text -> Condition.parse(text).alternatives().stream())
+    /** Returns whether the conditions of a replay need the mark {@link #WILDCARDS}, which release 0.12.0 refuses. */
+    public static boolean hasWildcard(QueryParameters fields) {
+        return PatternFilter.typedConditions(fields).stream()
+                .flatMap(option -> option.alternatives().stream())
                 .flatMap(List::stream)
                 .anyMatch(Condition::hasWildcard);
     }
@@ -74,8 +79,10 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                 if (read.uncomparedIn(record)
                         .filter(Uncompared.Example::needsDecimalMark)
                         .isPresent()) {
-                    throw new RecordFilter.UndecidedException("the decimal mark decides about the record at offset "
-                            + record.offset() + ". Delete the replay, and start it with decimal_mark");
+                    throw new RecordFilter.UndecidedException(
+                            ErrorName.DECIMAL_MARK_NEEDED,
+                            "the decimal mark decides about the record at offset " + record.offset()
+                                    + ". Delete the replay, and start it with decimal_mark");
                 }
                 yield Verdict.UNCOMPARED;
             }

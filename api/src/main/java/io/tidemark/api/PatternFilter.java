@@ -2,6 +2,7 @@ package io.tidemark.api;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RecordJson;
@@ -23,12 +24,10 @@ import java.util.Optional;
 final class PatternFilter implements RecordFilter {
     private final String id;
     private final ReadConditions conditions;
-    private final boolean parses;
 
-    private PatternFilter(String id, ReadConditions conditions, boolean parses) {
+    private PatternFilter(String id, ReadConditions conditions) {
         this.id = id;
         this.conditions = conditions;
-        this.parses = parses;
     }
 
     /** Returns empty without a pattern. */
@@ -40,22 +39,15 @@ final class PatternFilter implements RecordFilter {
         if (patterns.isEmpty()) {
             return Optional.empty();
         }
-        String id = "FILTERS " + patterns + (mark == DecimalMark.UNNAMED ? "" : " " + mark) + formats.id();
+        // The formats are no part of it, so that a read can continue with one for the lines that it has reported.
+        String id = "FILTERS " + patterns + (mark == DecimalMark.UNNAMED ? "" : " " + mark);
         ReadConditions conditions =
                 HttpErrorConverter.valueOf(ReadConditions.compile(patterns, mark, formats, schemas));
-        return Optional.of(new PatternFilter(id, conditions, /* parses= */ true));
+        return Optional.of(new PatternFilter(id, conditions));
     }
 
     ReadConditions conditions() {
         return conditions;
-    }
-
-    /**
-     * Returns the filter for an aggregation, which tests the {@link #conditions} itself in the scan for its own fields.
-     * That filter selects each record that it cannot rule out without a scan.
-     */
-    PatternFilter withoutParsing() {
-        return new PatternFilter(id, conditions, /* parses= */ false);
     }
 
     /** Returns the parameters with {@code key} and {@code filters} in the place of {@code where}. */
@@ -70,16 +62,26 @@ final class PatternFilter implements RecordFilter {
         }
         try {
             Where where = new Where(
-                    parameters.texts("where").stream().map(Condition::parse).toList(),
-                    ignoresCase,
-                    parameters.formText("key"),
-                    patterns(parameters));
+                    typedConditions(parameters), ignoresCase, parameters.formText("key"), patterns(parameters));
             where.check(mark(parameters) == DecimalMark.COMMA);
             QueryParameters filtered = parameters.with("filters", StrictJsonMapper.text(where.patterns()));
             return where.key().map(key -> filtered.with("key", key)).orElse(filtered);
         } catch (IllegalArgumentException e) {
-            throw parameters.invalid("where", "is wrong: " + e.getMessage()).named(ErrorName.INVALID_CONDITION);
+            throw invalidCondition(parameters, e);
         }
+    }
+
+    /** Reads the parameter {@code where}. */
+    static List<Condition.AnyOf> typedConditions(QueryParameters parameters) {
+        try {
+            return parameters.texts("where").stream().map(Condition::parse).toList();
+        } catch (IllegalArgumentException e) {
+            throw invalidCondition(parameters, e);
+        }
+    }
+
+    private static HttpErrorException invalidCondition(QueryParameters parameters, IllegalArgumentException cause) {
+        return parameters.invalid("where", "is wrong: " + cause.getMessage()).named(ErrorName.INVALID_CONDITION);
     }
 
     static DecimalMark mark(QueryParameters parameters) {
@@ -116,7 +118,7 @@ final class PatternFilter implements RecordFilter {
         if (conditions.rulesOut(record)) {
             return Verdict.NO;
         }
-        return parses ? conditions.test(record).verdict() : Verdict.YES;
+        return conditions.test(record).verdict();
     }
 
     @Override

@@ -28,7 +28,7 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
 
     /** @param patterns the filter for the parameter {@code filters} */
     static Optional<RecordFilter> of(
-            QueryParameters parameters, Optional<PatternFilter> patterns, SchemaLookup schemas) {
+            QueryParameters parameters, Optional<? extends RecordFilter> patterns, SchemaLookup schemas) {
         List<RecordFilter> all = Stream.of(
                         contains(parameters),
                         ExactKeyFilter.of(parameters),

@@ -61,7 +61,7 @@ final class StatsRoute {
         Optional<PatternFilter> patterns = PatternFilter.of(parameters, schemas);
         try (GroupAggregation groups = aggregation(parameters, stats, patterns.map(PatternFilter::conditions))) {
             Optional<RecordFilter> filter =
-                    RangeFilters.of(parameters, patterns.map(PatternFilter::withoutParsing), schemas);
+                    RangeFilters.of(parameters, patterns.map(PatternShortcutFilter::new), schemas);
             RangeQuery query = new RangeQuery(selection, filter, RangeQuery.Order.PARTITION, false).into(groups);
             if (splits.isPresent()) {
                 return splitReplies.plan(request, parameters, query, splits.get());
@@ -85,7 +85,7 @@ final class StatsRoute {
         if (!StrictJsonMapper.isJson(json, 0)) {
             throw parameters.invalid("stats", "is not JSON: give an object such as {\"results\":[{\"sum\":\"ms\"}]}");
         }
-        return JsonFieldReader.of("stats", StrictJsonMapper.read(json), StatsQuery.FIELDS);
+        return StatsQuery.reader(StrictJsonMapper.read(json));
     }
 
     private GroupAggregation aggregation(

@@ -1,5 +1,8 @@
 package io.tidemark.common;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Tells apart errors that share a code. Clients get it as {@code error_name}. */
 public enum ErrorName {
     UNKNOWN_FIELD,
@@ -23,5 +26,17 @@ public enum ErrorName {
     /** The parameter {@code where} cannot be read, or has two readings. */
     INVALID_CONDITION,
     /** A page token is damaged, or does not fit the topic, the query or the log. The read must begin again. */
-    PAGE_TOKEN_REFUSED
+    PAGE_TOKEN_REFUSED;
+
+    /** Returns the message with this name before it, for an error that is stored as a single string. */
+    public String before(String message) {
+        return name() + ": " + message;
+    }
+
+    /** Returns the name that {@link #before} has put into a stored error. */
+    public static Optional<ErrorName> atStartOf(String error) {
+        return Stream.of(values())
+                .filter(name -> error.startsWith(name.before("")))
+                .findFirst();
+    }
 }

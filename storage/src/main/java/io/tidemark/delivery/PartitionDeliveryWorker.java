@@ -303,7 +303,12 @@ record PartitionDeliveryWorker(
                                     .map(replay -> replay.selection().conditions())
                                     .orElse(""));
             return switch (filter) {
-                case ResultOrError.Failure(var refusal) -> tryLater(cursor, refusal.message());
+                case ResultOrError.Failure(var refusal) ->
+                    tryLater(
+                            cursor,
+                            refusal.name()
+                                    .map(known -> known.before(refusal.message()))
+                                    .orElse(refusal.message()));
                 case ResultOrError.Success(var compiled) -> deliver(name, cursor, compiled);
             };
         }

@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import io.tidemark.common.ErrorName;
 import io.tidemark.common.ResultOrError;
 import java.util.List;
 
@@ -50,6 +51,10 @@ public interface RecordFilter {
 
         public UndecidedException(String message) {
             super(message);
+        }
+
+        public UndecidedException(ErrorName name, String message) {
+            super(name.before(message));
         }
     }
 

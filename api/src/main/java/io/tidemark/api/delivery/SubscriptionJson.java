@@ -13,6 +13,7 @@ import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.api.search.EventFilter;
+import io.tidemark.common.ErrorName;
 import io.tidemark.delivery.SubscriptionCreator;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
@@ -105,7 +106,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
             throw HttpErrorException.badRequest("The body has more than " + MAX_REPLAY_CHARS + " characters.");
         }
         ObjectNode conditions = ((ObjectNode) json).remove(List.of("from", "to", "restart"));
-        if (fields.text("where").orElse("").contains("*")) {
+        if (DeliveryFilters.hasWildcard(fields)) {
             conditions.put(DeliveryFilters.WILDCARDS, true);
         }
         return new ReplayRequest(
@@ -251,6 +252,8 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                 .put("dead_letters", progress.cursor().totals().deadLetters())
                 .put("skipped", progress.cursor().totals().skipped())
                 .put("last_error", shown(progress.cursor().attempts().lastError()));
+        ErrorName.atStartOf(progress.cursor().attempts().lastError())
+                .ifPresent(name -> json.put("error_name", name.name()));
         Instant notBefore = progress.cursor().attempts().notBefore();
         if (notBefore.isAfter(Instant.EPOCH)) {
             json.put("retry_at", notBefore.toString());

@@ -77,6 +77,10 @@ public final class HttpErrorException extends RuntimeException {
         return withFields(Map.of("error_name", name.name()));
     }
 
+    public Optional<ErrorName> errorName() {
+        return Optional.ofNullable(problem.fields().get("error_name")).map(name -> ErrorName.valueOf(name.toString()));
+    }
+
     public static HttpErrorException decimalMarkNeeded(String field, String value) {
         return badRequest(
                 "What \"" + value + "\" in " + field + " means depends on the decimal mark."

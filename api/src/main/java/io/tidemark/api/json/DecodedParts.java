@@ -19,7 +19,7 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value, Optional<Byt
     private static final String NO_ROOM = "$: with its JSON, the record is too large for an answer";
 
     boolean isEmpty() {
-        return key.isEmpty() && value.isEmpty();
+        return key.isEmpty() && value.isEmpty() && fields.isEmpty();
     }
 
     /** Returns an upper limit for the bytes that these fields need in a Lambda response. */
@@ -37,8 +37,15 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value, Optional<Byt
                 .orElse(0L);
     }
 
-    /** Returns what fits into so many bytes. Data gives way to an error, and an error to the stored record. The fields always stay. */
+    /**
+     * Returns what fits into so many bytes. Data gives way to an error, and an error to the fields. The stored record
+     * comes first, so the fields are left out if even they alone do not fit.
+     */
     DecodedParts within(long roomBytes) {
+        DecodedParts onlyFields = new DecodedParts(Optional.empty(), Optional.empty(), fields);
+        if (fields.isPresent() && onlyFields.maxCarriedSize() > roomBytes) {
+            return new DecodedParts(key, value, Optional.empty()).within(roomBytes);
+        }
         return Stream.of(
                         this,
                         new DecodedParts(key, withoutData(value), fields),
@@ -46,7 +53,7 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value, Optional<Byt
                         new DecodedParts(withoutData(key), withoutData(value), fields))
                 .filter(parts -> parts.maxCarriedSize() <= roomBytes)
                 .findFirst()
-                .orElse(new DecodedParts(Optional.empty(), Optional.empty(), fields));
+                .orElse(onlyFields);
     }
 
     private static Optional<Decoded> withoutData(Optional<Decoded> part) {

@@ -5,6 +5,7 @@ import io.tidemark.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The format {@code access}: the common and combined logs of Apache and nginx, also with more at the end. */
@@ -22,6 +23,12 @@ final class AccessLogFormat implements LogFormat {
             .map(LinePattern::compile)
             .toList();
 
+    /** The logs of proxies and load balancers have other columns, but the same request in quotes. */
+    private static final LinePattern QUOTED_REQUEST = LinePattern.compile("\"<_> <_> HTTP/<_>");
+
+    private static final Set<String> FIELDS =
+            Set.of("client", "user", "time", "method", "path", "protocol", "status", "bytes", "referer", "user_agent");
+
     /** Apache writes this for a response without a body. A sum could not add it. */
     private static final Field NO_BYTES = new Field("bytes", Bytes.utf8("-"));
 
@@ -38,6 +45,11 @@ final class AccessLogFormat implements LogFormat {
             }
         }
         return Optional.empty();
+    }
+
+    @Override
+    public boolean mayHide(String field, Bytes text) {
+        return FIELDS.contains(field) && QUOTED_REQUEST.hasLiteralsInOrder(text);
     }
 
     /** With a prefix, such as that of syslog, each field would get the wrong word. The user would get several. */

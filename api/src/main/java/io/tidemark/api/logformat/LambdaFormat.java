@@ -7,6 +7,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.TwoWaySearch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,14 +21,33 @@ final class LambdaFormat implements LogFormat {
     private static final LinePattern PYTHON =
             LinePattern.compile("[<lambda.level>]\\t<lambda.time>\\t<lambda.request_id>\\t<*json>");
 
-    private static final Set<Bytes> LEVELS =
-            bytes("TRACE", "DEBUG", "INFO", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL");
+    private static final Set<String> PREFIX_FIELDS =
+            Set.of("lambda.time", "lambda.request_id", "lambda.level", ParsedLine.LEVEL);
+
+    /** Python's runtime writes an uncaught exception without a time and a request id. */
+    private static final LinePattern UNCAUGHT = LinePattern.compile("[<lambda.level>] <*json>");
+
+    private static final Bytes UNCAUGHT_START = Bytes.utf8("[ERROR] ");
+    private static final TwoWaySearch TRACEBACK = new TwoWaySearch(Bytes.utf8("Traceback (most recent call last):"));
+
+    private static final List<String> LEVELS =
+            List.of("TRACE", "DEBUG", "INFO", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL");
+
+    /** Logging libraries write their levels in lower case, so one condition finds their errors and the runtime's. */
+    private static final Map<Bytes, Bytes> IN_LOWER_CASE = LEVELS.stream()
+            .collect(Collectors.toUnmodifiableMap(Bytes::utf8, level -> Bytes.utf8(level.toLowerCase(Locale.ROOT))));
+
+    private static final List<TwoWaySearch> LEVELS_IN_PREFIXES = LEVELS.stream()
+            .flatMap(level -> Stream.of("\t" + level + "\t", "[" + level + "]\t"))
+            .map(mark -> new TwoWaySearch(Bytes.utf8(mark)))
+            .toList();
 
     /** A zero stands for any digit. */
     private static final String TIME = "0000-00-00T00:00:00";
 
     private static final Set<Bytes> PLATFORM_TYPES = bytes("START", "END", "REPORT");
     private static final Bytes FIRST_LABEL = Bytes.utf8(" RequestId: ");
+    private static final TwoWaySearch FIRST_LABEL_ANYWHERE = new TwoWaySearch(FIRST_LABEL);
     private static final TwoWaySearch LABEL_END = new TwoWaySearch(Bytes.utf8(": "));
     private static final Set<Bytes> UNITS = bytes("ms", "MB");
 
@@ -52,18 +72,34 @@ final class LambdaFormat implements LogFormat {
 
     @Override
     public Optional<ParsedLine> parse(Bytes line) {
-        if (Ascii.isDigit(Ascii.at(line, 0))) {
-            return isTime(line) ? NODE.parse(line).filter(LambdaFormat::hasPrefix) : Optional.empty();
+        if (isTime(line)) {
+            return NODE.parse(line).filter(LambdaFormat::hasPrefix).map(LambdaFormat::withDefaultLevel);
+        }
+        if (Ascii.hasAt(line, 0, UNCAUGHT_START) && TRACEBACK.test(line)) {
+            return UNCAUGHT.parse(line).map(LambdaFormat::withDefaultLevel);
         }
         if (Ascii.at(line, 0) == '[') {
-            return PYTHON.parse(line).filter(LambdaFormat::hasPrefix);
+            return PYTHON.parse(line).filter(LambdaFormat::hasPrefix).map(LambdaFormat::withDefaultLevel);
         }
         return platformLine(line);
     }
 
+    @Override
+    public boolean mayHide(String field, Bytes text) {
+        if (LABELS.containsValue(field) && FIRST_LABEL_ANYWHERE.test(text)) {
+            return true;
+        }
+        return PREFIX_FIELDS.contains(field) && LEVELS_IN_PREFIXES.stream().anyMatch(mark -> mark.test(text));
+    }
+
+    private static ParsedLine withDefaultLevel(ParsedLine line) {
+        Optional<Bytes> level = Optional.ofNullable(IN_LOWER_CASE.get(line.valueOf("lambda.level")));
+        return new ParsedLine(line.fields(), line.rest(), level);
+    }
+
     /** Other programs also begin their lines with three words and tabs. */
     private static boolean hasPrefix(ParsedLine line) {
-        return isTime(line.valueOf("lambda.time")) && LEVELS.contains(line.valueOf("lambda.level"));
+        return isTime(line.valueOf("lambda.time")) && IN_LOWER_CASE.containsKey(line.valueOf("lambda.level"));
     }
 
     private static boolean isTime(Bytes text) {

@@ -126,6 +126,30 @@ final class LinePattern implements LogFormat {
         return at == line.size() ? Optional.of(new ParsedLine(fields, Optional.empty())) : Optional.empty();
     }
 
+    /** Any sentence has the literals of a pattern that has only spaces between its placeholders. */
+    @Override
+    public boolean mayHide(String field, Bytes text) {
+        boolean hasField = placeholders.stream().anyMatch(each -> each.name().equals(field));
+        boolean hasOnlySpaces = isBlank(start) && placeholders.stream().allMatch(each -> isBlank(each.following()));
+        return hasField && !hasOnlySpaces && hasLiteralsInOrder(text);
+    }
+
+    private static boolean isBlank(Bytes literal) {
+        return Ascii.afterSpaces(literal, 0) == literal.size();
+    }
+
+    /** Returns whether a text has all literal parts of this pattern in their order, with anything around them. */
+    boolean hasLiteralsInOrder(Bytes text) {
+        int found = new TwoWaySearch(start).indexIn(text);
+        int at = found + start.size();
+        for (int i = 0; i < placeholders.size() && found >= 0; i++) {
+            Placeholder placeholder = placeholders.get(i);
+            found = placeholder.search().indexIn(text.part(at, text.size()));
+            at += found + placeholder.following().size();
+        }
+        return found >= 0;
+    }
+
     /** Returns how many bytes at the start of the text the placeholder takes, or -1 if it does not fit. */
     private static int lengthOf(Placeholder placeholder, Bytes text) {
         Bytes following = placeholder.following();

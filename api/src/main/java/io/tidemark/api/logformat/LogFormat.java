@@ -12,4 +12,12 @@ interface LogFormat {
      * @param line has no line ending
      */
     Optional<ParsedLine> parse(Bytes line);
+
+    /**
+     * Returns whether this format has the field, and a text that it does not fit resembles its lines. Only a format
+     * that finds fields by their position needs this, because other lines contain the names of their fields.
+     */
+    default boolean mayHide(String field, Bytes text) {
+        return false;
+    }
 }

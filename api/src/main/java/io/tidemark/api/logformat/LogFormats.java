@@ -22,7 +22,7 @@ public final class LogFormats {
             "json",
             LogFormats::jsonAfterPrefix);
 
-    /** Page tokens and replays depend on these, so their meaning must never change. */
+    /** Unfinished reads and replays depend on these, so their meaning must never change. */
     public static final LogFormats DEFAULT = new LogFormats(List.of("lambda", "logfmt", "access"));
 
     public static final LogFormats NONE = new LogFormats(List.of(NO_FIELDS));
@@ -80,14 +80,14 @@ public final class LogFormats {
         return typed.contains("json") || formats.stream().anyMatch(LinePattern.class::isInstance);
     }
 
-    /** Returns the text that binds a page token to these formats. It is empty for the default ones. */
-    public String id() {
-        StringBuilder id = new StringBuilder();
-        if (!typed.equals(DEFAULT.typed)) {
-            typed.forEach(text ->
-                    id.append(" PARSE ").append(text.length()).append(' ').append(text));
-        }
-        return id.toString();
+    /** Returns whether a text that no format fits resembles a format that finds this field by its position. */
+    public boolean mayHide(String field, Bytes text) {
+        return formats.stream().anyMatch(format -> format.mayHide(field, text));
+    }
+
+    /** Returns whether a line can give this field a value that the line itself has only in upper case. */
+    public boolean convertsToLowerCase(String field) {
+        return field.equals(ParsedLine.LEVEL) && typed.contains("lambda");
     }
 
     /** The prefix may have braces too, so the object begins at the first brace before a quote. */

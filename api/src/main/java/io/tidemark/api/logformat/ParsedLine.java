@@ -9,9 +9,15 @@ import java.util.Optional;
  *
  * @param rest the end of the line, which the format has not divided into fields. If it is a JSON object, its fields
  *     belong to the line. Otherwise it is the field {@link #MESSAGE}.
+ * @param defaultLevel the field {@link #LEVEL}, unless a JSON object in the rest has one
  */
-public record ParsedLine(List<Field> fields, Optional<Bytes> rest) {
+public record ParsedLine(List<Field> fields, Optional<Bytes> rest, Optional<Bytes> defaultLevel) {
     public static final String MESSAGE = "message";
+    public static final String LEVEL = "level";
+
+    ParsedLine(List<Field> fields, Optional<Bytes> rest) {
+        this(fields, rest, Optional.empty());
+    }
 
     /** A field of a line. Its value is a string. */
     public record Field(String name, Bytes value) {}

@@ -144,34 +144,81 @@ public final class Comparison {
             boolean isMatched = spellings.stream().map(Comparison::unquoted).anyMatch(glob.get()::matches);
             return FilterResult.of(isMatched == operator.equals("="));
         }
-        boolean isOrdering = !operator.equals("=") && !operator.equals("!=");
+        return operator.equals("=") || operator.equals("!=")
+                ? testEquality(field, spellings, isText, mark)
+                : testOrder(field, spellings, isText, mark);
+    }
+
+    private FilterResult testOrder(String field, List<String> spellings, boolean isText, DecimalMark mark) {
         boolean isRead = false;
         for (String spelling : spellings) {
-            DecimalMark own = spelling.startsWith("\"") ? mark : DecimalMark.UNNAMED;
-            boolean isCode = operand.isNumber() && spelling.startsWith("\"") && isCode(unquoted(spelling), isText);
-            Optional<Integer> order =
-                    bound.isEmpty() || isCode ? Optional.empty() : order(bound, quantity(unquoted(spelling), own));
-            if (isOrdering ? allows(order) : isEqual(spelling, isText, order)) {
-                return FilterResult.of(!operator.equals("!="));
+            Optional<Integer> order = orderOf(spelling, isText, mark);
+            if (allows(order)) {
+                return FilterResult.YES;
             }
             isRead |= order.isPresent();
         }
-        // A number is taken as a year only if the value has no spelling as a number.
-        if (!isRead && (isOrdering ? timeBound.isPresent() : isYearOrMonth())) {
-            for (String spelling : spellings) {
-                Optional<Integer> order = order(timeBound, timeOrMonth(unquoted(spelling)));
-                if (isOrdering ? allows(order) : order.equals(Optional.of(0))) {
-                    return FilterResult.of(!operator.equals("!="));
-                }
-                isRead |= order.isPresent();
-            }
+        if (isRead) {
+            return FilterResult.NO;
         }
+        List<Optional<Integer>> asTimes = ordersAsTimes(spellings);
+        if (asTimes.isEmpty()) {
+            return unread(field, spellings);
+        }
+        return FilterResult.of(asTimes.stream().anyMatch(this::allows));
+    }
+
+    private FilterResult testEquality(String field, List<String> spellings, boolean isText, DecimalMark mark) {
+        boolean wantsEqual = operator.equals("=");
+        boolean isRead = false;
+        for (String spelling : spellings) {
+            Optional<Integer> order = orderOf(spelling, isText, mark);
+            if (isEqual(spelling, isText, order)) {
+                return FilterResult.of(wantsEqual);
+            }
+            isRead |= order.isPresent();
+        }
+        if (!isRead && isYearOrMonth()) {
+            List<Optional<Integer>> asTimes = ordersAsTimes(spellings);
+            if (asTimes.contains(Optional.of(0))) {
+                return FilterResult.of(wantsEqual);
+            }
+            isRead = !asTimes.isEmpty();
+        }
+        boolean needsReading = operand.isTextual() ? bound.isPresent() : operand.isNumber() && !isText;
+        if (wantsEqual && needsReading && !isRead) {
+            return unread(field, spellings);
+        }
+        return FilterResult.of(!wantsEqual);
+    }
+
+    /** Returns empty unless the spelling is of the same kind as the operand. */
+    private Optional<Integer> orderOf(String spelling, boolean isText, DecimalMark mark) {
+        boolean isString = spelling.startsWith("\"");
+        if (bound.isEmpty() || (operand.isNumber() && isString && isCode(unquoted(spelling), isText))) {
+            return Optional.empty();
+        }
+        return order(bound, quantity(unquoted(spelling), isString ? mark : DecimalMark.UNNAMED));
+    }
+
+    /** Returns the order of each spelling that is a time or a month. Only this takes a number as a year. */
+    private List<Optional<Integer>> ordersAsTimes(List<String> spellings) {
+        if (timeBound.isEmpty()) {
+            return List.of();
+        }
+        return spellings.stream()
+                .map(spelling -> order(timeBound, timeOrMonth(unquoted(spelling))))
+                .filter(Optional::isPresent)
+                .toList();
+    }
+
+    /** Returns the result for a value that is not of the operand's kind. A blank one counts as missing. */
+    private FilterResult unread(String field, List<String> spellings) {
         String shown = unquoted(spellings.get(0));
-        boolean needsReading = isOrdering
-                || (operator.equals("=") && (operand.isTextual() ? bound.isPresent() : operand.isNumber() && !isText));
-        return needsReading && !isRead && !shown.isBlank()
-                ? FilterResult.of(new Uncompared.Example(field, shown, operand.isNumber() ? "number" : "time"))
-                : FilterResult.of(operator.equals("!="));
+        if (shown.isBlank()) {
+            return FilterResult.NO;
+        }
+        return FilterResult.of(new Uncompared.Example(field, shown, operand.isNumber() ? "number" : "time"));
     }
 
     /** The string "2022" is equal only to itself. */

@@ -230,6 +230,11 @@ public record Condition(String path, String operator, String typed) {
         return path.matches("(?s)key|value|(key|value|headers)\\..+") ? path : "value." + path;
     }
 
+    /** Returns what a full path can stand for: {@code value} means the field of that name, if a record has one. */
+    public static List<String> meaningsOf(String path) {
+        return path.equals("value") ? List.of("value.value", path) : List.of(path);
+    }
+
     /** Returns the shortest name for a full path. */
     public static String nameOf(String path) {
         return path.replaceFirst("^value\\.(?!(key|value)$|(key|value|headers)\\.)", "");

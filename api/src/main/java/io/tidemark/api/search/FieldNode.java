@@ -3,6 +3,7 @@ package io.tidemark.api.search;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.tidemark.common.Bytes;
 import io.tidemark.schemas.record.ValueType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,11 @@ sealed interface FieldNode {
         StringBuilder json = new StringBuilder(text.length() + 2).append('"');
         JsonStringEncoder.getInstance().quoteAsString(text, json);
         return json.append('"').toString();
+    }
+
+    /** Returns the JSON of a field's values. Several, as of a repeated name or of {@code items.sku}, are an array. */
+    static String joined(List<String> values) {
+        return values.size() == 1 ? values.getFirst() : "[" + String.join(",", values) + "]";
     }
 
     /** A string, a number, a boolean or null. */
@@ -50,6 +56,23 @@ sealed interface FieldNode {
      */
     record Struct(List<Member> members, ValueType type, Bytes source, Optional<FieldNode> meaning)
             implements FieldNode {
+        static Struct ofLine(List<Member> members) {
+            return new Struct(members, ValueType.ANY, Bytes.EMPTY, Optional.empty());
+        }
+
+        /** Returns the fields of a log line that begin with this name and a dot, as if they were an object in it. */
+        Optional<Struct> lineFieldsIn(String name) {
+            List<Member> inner = new ArrayList<>(0);
+            for (int i = 0; i < members.size(); i++) {
+                Member member = members.get(i);
+                boolean isOfLine = member.value() instanceof Scalar scalar && scalar.kind() == Scalar.Kind.UNTYPED;
+                if (isOfLine && member.name().startsWith(name + ".")) {
+                    inner.add(new Member(member.name().substring(name.length() + 1), member.value(), member.isShown()));
+                }
+            }
+            return inner.isEmpty() ? Optional.empty() : Optional.of(ofLine(inner));
+        }
+
         @Override
         public String json() {
             return source.utf8();
@@ -65,7 +88,7 @@ sealed interface FieldNode {
     }
 
     /** @param isShown false for a field that the JSON leaves out because it has its default value, as in Protobuf */
-    record Member(String name, FieldNode value, boolean isShown) {
+    record Member(String name, FieldNode value, boolean isShown) implements Fields.Occurrence {
         /**
          * Returns where a path continues after this name, or -1 if the path does not have it at this index. At the end
          * of the path, the result is above its length.

@@ -22,6 +22,7 @@ import io.tidemark.schemas.record.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only reader of fields. It takes all paths of a query, reads each record once, and returns its {@link Fields}. They
@@ -81,6 +82,25 @@ final class FieldScanner {
                 keyPaths == null ? Optional.empty() : source(RecordPart.KEY, keyPaths, record, decoder, decoded);
         Optional<Source> value =
                 valuePaths == null ? Optional.empty() : source(RecordPart.VALUE, valuePaths, record, decoder, decoded);
+        return scan(record, key, value);
+    }
+
+    /** Scans a record whose key and value have no schema, or have been replaced by their JSON. */
+    Fields scanDecoded(StoredRecord record) throws TooCostlyException {
+        return scan(
+                record,
+                plain(record.key(), paths.child("key"), /* mayBeLine= */ false),
+                plain(record.value(), paths.child("value"), /* mayBeLine= */ true));
+    }
+
+    private static Optional<Source> plain(Optional<Bytes> data, @Nullable PathNode partPaths, boolean mayBeLine) {
+        if (data.isEmpty() || partPaths == null) {
+            return Optional.empty();
+        }
+        return Optional.of(new Source(data.get(), partPaths, Optional.empty(), Optional.empty(), mayBeLine));
+    }
+
+    private Fields scan(StoredRecord record, Optional<Source> key, Optional<Source> value) throws TooCostlyException {
         WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         try {
             JsonTreeReader trees = new JsonTreeReader(parsers, memory);
@@ -134,8 +154,7 @@ final class FieldScanner {
             RecordHeader header = record.headers().get(i);
             PathNode path = headerPaths.child(header.name());
             if (path != null) {
-                Optional<Source> source =
-                        header.value().map(bytes -> new Source(bytes, path, Optional.empty(), Optional.empty(), false));
+                Optional<Source> source = plain(header.value(), path, /* mayBeLine= */ false);
                 headers.add(new Header(header.name(), read(source, trees)));
             }
         }
@@ -170,13 +189,15 @@ final class FieldScanner {
         Bytes text = part.json().orElse(null) instanceof Scalar string ? Bytes.utf8(string.text()) : part.bytes();
         Optional<ParsedLine> line = formats.parse(text);
         if (line.isEmpty()) {
-            return new Part(part.bytes(), part.type(), part.json(), Optional.empty(), unparsed(text), Optional.empty());
+            Optional<UnparsedText> unparsed = reported(UnparsedText.ofLine(text, formats));
+            return new Part(part.bytes(), part.type(), part.json(), Optional.empty(), unparsed, Optional.empty());
         }
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < line.get().fields().size(); i++) {
             ParsedLine.Field field = line.get().fields().get(i);
             addIfNeeded(members, valuePaths, field.name(), field.value());
         }
+        Optional<Bytes> defaultLevel = line.get().defaultLevel();
         Optional<UnparsedText> unparsed = Optional.empty();
         if (line.get().rest().isPresent()) {
             Bytes rest = line.get().rest().get();
@@ -185,11 +206,23 @@ final class FieldScanner {
                 members.addAll(object.members());
             } else {
                 addIfNeeded(members, valuePaths, ParsedLine.MESSAGE, rest);
-                unparsed = unparsed(rest);
+                unparsed = reported(new UnparsedText(rest, formats, /* isMessage= */ true, defaultLevel.isPresent()));
             }
         }
-        Struct fields = new Struct(members, ValueType.ANY, Bytes.EMPTY, Optional.empty());
+        if (defaultLevel.isPresent() && !hasMember(members, ParsedLine.LEVEL)) {
+            addIfNeeded(members, valuePaths, ParsedLine.LEVEL, defaultLevel.get());
+        }
+        Struct fields = Struct.ofLine(members);
         return new Part(part.bytes(), part.type(), part.json(), Optional.of(fields), unparsed, Optional.empty());
+    }
+
+    private static boolean hasMember(List<Member> members, String name) {
+        for (int i = 0; i < members.size(); i++) {
+            if (members.get(i).name().equals(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static void addIfNeeded(List<Member> members, PathNode valuePaths, String name, Bytes value) {
@@ -199,7 +232,7 @@ final class FieldScanner {
         }
     }
 
-    private Optional<UnparsedText> unparsed(Bytes text) {
-        return formats.reportsUnparsedText() ? Optional.of(new UnparsedText(text)) : Optional.empty();
+    private Optional<UnparsedText> reported(UnparsedText text) {
+        return formats.reportsUnparsedText() ? Optional.of(text) : Optional.empty();
     }
 }

@@ -26,7 +26,7 @@ public final class FieldSelection {
     /** Each leaf repeats the names of the objects around it, so deep JSON would need quadratic memory. */
     private static final int MAX_NAME_CHARS = 200;
 
-    /** The leaves must not make a record too large for its page. */
+    /** The leaves must leave room for their record in its page. */
     private static final int MAX_CHARS_OF_LEAVES = 100_000;
 
     /** A record whose fields have more is too large for any page, so more need not be built. */
@@ -59,18 +59,31 @@ public final class FieldSelection {
 
     /** Returns an object with the JSON of each field as a string, so that no parser loses a digit. */
     public Bytes of(StoredRecord record, RecordDecoder decoder) {
-        Map<String, List<String>> found = new LinkedHashMap<>();
         try (Fields fields = scanner.scan(record, decoder)) {
-            if (hasAllLeaves) {
-                new Leaves(found).addAll(fields);
-            }
-            addNamed(fields, found);
-            boolean hasOnlyText =
-                    fields.value().isPresent() && fields.value().get().tree().isEmpty();
-            return found.isEmpty() && hasOnlyText ? UNREADABLE : write(found);
+            return of(fields);
         } catch (TooCostlyException _) {
             return UNREADABLE;
         }
+    }
+
+    /** Works like {@link #of} for a record whose key and value have no schema, or have been replaced by their JSON. */
+    public Bytes ofDecoded(StoredRecord record) {
+        try (Fields fields = scanner.scanDecoded(record)) {
+            return of(fields);
+        } catch (TooCostlyException _) {
+            return UNREADABLE;
+        }
+    }
+
+    private Bytes of(Fields fields) {
+        Map<String, List<String>> found = new LinkedHashMap<>();
+        if (hasAllLeaves) {
+            new Leaves(found).addAll(fields);
+        }
+        addNamed(fields, found);
+        boolean hasOnlyText =
+                fields.value().isPresent() && fields.value().get().tree().isEmpty();
+        return found.isEmpty() && hasOnlyText ? UNREADABLE : write(found);
     }
 
     private void addNamed(Fields fields, Map<String, List<String>> found) {
@@ -87,17 +100,14 @@ public final class FieldSelection {
     }
 
     private static List<String> valuesAt(Fields fields, String path) {
-        if (path.startsWith(EventFilter.HEADERS)) {
-            return fields.headersAt(path).stream().map(FieldSelection::json).toList();
-        }
-        if (!path.contains(".")) {
-            return fields.partOf(path).stream().map(FieldSelection::asString).toList();
-        }
-        List<Member> members = fields.find(path).values();
-        List<String> values = new ArrayList<>(members.size());
-        for (int i = 0; i < members.size(); i++) {
-            if (members.get(i).isShown()) {
-                values.add(json(members.get(i).value()));
+        List<? extends Fields.Occurrence> found = fields.find(path).values();
+        List<String> values = new ArrayList<>(found.size());
+        for (int i = 0; i < found.size(); i++) {
+            switch (found.get(i)) {
+                case Member member when member.isShown() -> values.add(json(member.value()));
+                case Member _ -> {}
+                case Part whole -> values.add(asString(whole));
+                case Header header -> values.add(json(header));
             }
         }
         return values;
@@ -117,13 +127,10 @@ public final class FieldSelection {
         return FieldNode.quoted(part.text().orElseGet(part::textOrBase64));
     }
 
-    /** Several values, as of a repeated name or of {@code items.sku}, become an array. */
     private static Bytes write(Map<String, List<String>> found) {
         StringJoiner json = new StringJoiner(",", "{", "}");
-        found.forEach((name, values) -> {
-            String value = values.size() == 1 ? values.getFirst() : "[" + String.join(",", values) + "]";
-            json.add(FieldNode.quoted(name) + ":" + FieldNode.quoted(value));
-        });
+        found.forEach(
+                (name, values) -> json.add(FieldNode.quoted(name) + ":" + FieldNode.quoted(FieldNode.joined(values))));
         return Bytes.utf8(json.toString());
     }
 

@@ -5,9 +5,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.search.FieldNode.Array;
+import io.tidemark.api.search.FieldNode.Member;
 import io.tidemark.api.search.FieldNode.Scalar;
 import io.tidemark.api.search.FieldNode.Struct;
 import io.tidemark.api.search.Fields.Found;
+import io.tidemark.api.search.Fields.Header;
 import io.tidemark.api.search.Fields.Part;
 import io.tidemark.api.search.StatsField.Use;
 import io.tidemark.range.Uncompared.Example;
@@ -72,29 +74,21 @@ public final class FieldValue {
 
     static FieldValue read(Fields fields, StatsField field, DecimalMark mark) throws TooCostlyException {
         FieldValue value = new FieldValue(fields.meant(field.path()), field.use(), mark);
-        Optional<Part> part = fields.partOf(value.path);
-        if (value.path.startsWith(EventFilter.HEADERS)) {
-            value.addHeaders(fields.headersAt(value.path));
-        } else if (value.path.indexOf('.') >= 0) {
-            value.addAll(fields.find(value.path));
-        } else if (part.isPresent()) {
-            value.addWhole(part.get());
+        Found found = fields.find(value.path);
+        value.array = found.array();
+        for (int i = 0; i < found.values().size(); i++) {
+            switch (found.values().get(i)) {
+                case Member member -> value.add(member.value());
+                case Part whole -> value.addWhole(whole);
+                case Header header -> value.addHeader(header);
+            }
         }
         return value;
     }
 
-    private void addHeaders(List<Fields.Header> headers) throws TooCostlyException {
-        for (Fields.Header header : headers) {
-            if (header.value().isPresent()) {
-                add(new Value(Condition.textOf(header.value().get().textOrBase64()), true), ValueType.ANY);
-            }
-        }
-    }
-
-    private void addAll(Found found) throws TooCostlyException {
-        array = found.array();
-        for (int i = 0; i < found.values().size(); i++) {
-            add(found.values().get(i).value());
+    private void addHeader(Header header) throws TooCostlyException {
+        if (header.value().isPresent()) {
+            add(new Value(Condition.textOf(header.value().get().textOrBase64()), true), ValueType.ANY);
         }
     }
 
@@ -239,13 +233,15 @@ public final class FieldValue {
         return chars;
     }
 
-    /** Returns the value. Several values, as of a repeated name or of {@code items.sku}, become an array. */
     public String json() {
-        return switch (values.size()) {
-            case 0 -> "null";
-            case 1 -> values.getFirst().json();
-            default -> values.stream().map(Value::json).collect(Collectors.joining(",", "[", "]"));
-        };
+        if (values.isEmpty()) {
+            return "null";
+        }
+        List<String> all = new ArrayList<>(values.size());
+        for (int i = 0; i < values.size(); i++) {
+            all.add(values.get(i).json());
+        }
+        return FieldNode.joined(all);
     }
 
     /** Returns the name of the record's group; null without a value. All spellings of a value have the same name. */

@@ -25,7 +25,10 @@ record Fields(Optional<Part> key, Optional<Part> value, List<Header> headers, Wo
     private static final String FIELD_VALUE = "value.value";
     private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08\\x0e-\\x1a]");
 
-    record Header(String name, Optional<Part> value) {}
+    /** What a path can lead to: a field inside the key or the value, the whole key or value, or a header. */
+    sealed interface Occurrence permits Member, Part, Header {}
+
+    record Header(String name, Optional<Part> value) implements Occurrence {}
 
     /**
      * A key, a value, or the value of a header.
@@ -43,7 +46,8 @@ record Fields(Optional<Part> key, Optional<Part> value, List<Header> headers, Wo
             Optional<FieldNode> json,
             Optional<FieldNode> line,
             Optional<UnparsedText> unparsed,
-            Optional<Undecoded> undecoded) {
+            Optional<Undecoded> undecoded)
+            implements Occurrence {
         /** Returns the object or array that has the part's fields. */
         Optional<FieldNode> tree() {
             return isContainer() ? json : line;
@@ -79,7 +83,7 @@ record Fields(Optional<Part> key, Optional<Part> value, List<Header> headers, Wo
      *
      * @param array the path of the outermost array with several elements on the way to them
      */
-    record Found(List<Member> values, Optional<String> array) {
+    record Found(List<? extends Occurrence> values, Optional<String> array) {
         private static final Found NOTHING = new Found(List.of(), Optional.empty());
     }
 
@@ -96,18 +100,26 @@ record Fields(Optional<Part> key, Optional<Part> value, List<Header> headers, Wo
         return path.startsWith("key") ? key : Optional.empty();
     }
 
-    /** Returns the headers that a path such as {@code headers.source} names. */
-    List<Header> headersAt(String path) {
+    /** Returns the values at a full path, such as {@code key}, {@code headers.source} or {@code value.items.sku}. */
+    Found find(String path) {
+        if (path.startsWith(EventFilter.HEADERS)) {
+            return new Found(headersAt(path), Optional.empty());
+        }
+        Optional<Part> part = partOf(path);
+        if (part.isEmpty()) {
+            return Found.NOTHING;
+        }
+        if (path.indexOf('.') < 0) {
+            return new Found(List.of(part.get()), Optional.empty());
+        }
+        Optional<FieldNode> tree = part.get().tree();
+        return tree.isPresent() ? find(tree.get(), path) : Found.NOTHING;
+    }
+
+    private List<Header> headersAt(String path) {
         return headers.stream()
                 .filter(header -> path.equals(EventFilter.HEADERS + "." + header.name()))
                 .toList();
-    }
-
-    /** Returns the values at a path inside the key or the value, such as {@code value.items.sku}. */
-    Found find(String path) {
-        Optional<Part> part = partOf(path);
-        Optional<FieldNode> tree = part.isPresent() ? part.get().tree() : Optional.empty();
-        return tree.isPresent() ? find(tree.get(), path) : Found.NOTHING;
     }
 
     private static Found find(FieldNode tree, String path) {

@@ -14,6 +14,7 @@ import io.tidemark.record.JsonEscapes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordPart;
 import java.util.BitSet;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -86,7 +87,7 @@ final class FilterShortcut {
             return leaf.allowed()
                     .valueStream()
                     .map(entry -> textOf(entry).asText())
-                    .map(text -> needOf(text, new TwoWaySearch(Bytes.utf8(text)), named))
+                    .map(text -> needOfLiteral(leaf.name(), text, named))
                     .reduce(Predicate::or)
                     .orElse(ANY);
         }
@@ -102,6 +103,20 @@ final class FilterShortcut {
     static boolean hasOnlyLiterals(Leaf leaf) {
         return leaf.allowed().size() <= MAX_TEXTS
                 && leaf.allowed().valueStream().allMatch(FilterShortcut::isLiteral);
+    }
+
+    private Predicate<StoredRecord> needOfLiteral(String field, String text, RecordPart part) {
+        TwoWaySearch asWritten = new TwoWaySearch(Bytes.utf8(text));
+        if (!formats.convertsToLowerCase(field)) {
+            return needOf(text, asWritten, part);
+        }
+        String upper = text.toUpperCase(Locale.ROOT);
+        TwoWaySearch inUpperCase = new TwoWaySearch(Bytes.utf8(upper));
+        // JSON is the most common case, and must not pay for a second search.
+        return needOf(
+                text + upper,
+                data -> asWritten.test(data) || (!LogFormats.looksLikeJsonObject(data) && inUpperCase.test(data)),
+                part);
     }
 
     private Predicate<StoredRecord> needOf(String text, Predicate<Bytes> test, RecordPart part) {

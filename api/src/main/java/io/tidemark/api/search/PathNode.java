@@ -23,11 +23,7 @@ final class PathNode {
     static PathNode of(Collection<String> paths) {
         PathNode root = new PathNode(/* isWanted= */ false);
         for (String path : paths) {
-            // Alone, "value" means the field of that name if the record has one.
-            if (path.equals("value")) {
-                root.add("value.value");
-            }
-            root.add(path);
+            Condition.meaningsOf(path).forEach(root::add);
         }
         return root;
     }

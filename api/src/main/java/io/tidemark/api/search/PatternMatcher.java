@@ -209,7 +209,9 @@ final class PatternMatcher {
         }
         FilterResult result = meet(condition.content(), inLine -> {
             visit(inLine, part.line().get(), 0, /* isShown= */ true);
-            if (inLine.result == null) {
+            boolean mayBeOverridden =
+                    part.unparsed().isPresent() && part.unparsed().get().mayOverride(inLine.condition.name());
+            if (inLine.result == null || mayBeOverridden) {
                 addIfUncompared(inLine, testUnparsed(inLine.condition, part));
             }
         });
@@ -320,6 +322,12 @@ final class PatternMatcher {
                 visitMeant(inStruct, member.value(), ARRIVED);
             } else if (next >= 0 && member.isShown()) {
                 visit(inStruct, member.value(), next > name.length() ? ARRIVED : next, isShown);
+            }
+        }
+        if (finding.condition instanceof Nested) {
+            Optional<Struct> inner = struct.lineFieldsIn(name.substring(from));
+            if (inner.isPresent()) {
+                visit(inStruct, inner.get(), ARRIVED, isShown);
             }
         }
         if (inStruct.result != null) {

@@ -100,7 +100,7 @@ public final class StatsFields {
             String path = wanted.get(i).path();
             values.add(FieldValue.read(fields, wanted.get(i), mark));
             Optional<Part> part = fields.partOf(path);
-            if (values.get(i).isPresent() || part.isEmpty() || !path.contains(".")) {
+            if (part.isEmpty() || !path.contains(".") || isKnown(values.get(i), path, part.get())) {
                 continue;
             }
             Optional<Example> cause = whyMissing(path, part.get());
@@ -114,6 +114,12 @@ public final class StatsFields {
         return new Reading.Values(values, unread);
     }
 
+    private static boolean isKnown(FieldValue value, String path, Part part) {
+        boolean mayBeOverridden =
+                part.unparsed().isPresent() && part.unparsed().get().mayOverride(path.substring(path.indexOf('.') + 1));
+        return value.isPresent() && !mayBeOverridden;
+    }
+
     /** Returns empty if the part plainly does not have the field. */
     private static Optional<Example> whyMissing(String path, Part part) {
         int dot = path.indexOf('.');
@@ -123,7 +129,7 @@ public final class StatsFields {
         }
         if (name.equals("value") || part.isContainer()) {
             return part.unparsed()
-                    .filter(text -> text.names(path.substring(dot + 1)))
+                    .filter(text -> text.mayHide(path.substring(dot + 1)))
                     .map(UnparsedText::example);
         }
         String key = part.textOrBase64().strip();

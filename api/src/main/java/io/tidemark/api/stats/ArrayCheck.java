@@ -24,6 +24,7 @@ final class ArrayCheck {
     /** @param tested the full paths that the conditions test */
     ArrayCheck(List<String> groupBy, List<String> tested) {
         this.namedPaths = Stream.concat(groupBy.stream().map(Condition::fullPath), tested.stream())
+                .flatMap(path -> Condition.meaningsOf(path).stream())
                 .toList();
     }
 

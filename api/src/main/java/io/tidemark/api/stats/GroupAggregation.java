@@ -73,7 +73,7 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
             long maxBytes,
             RecordDecoder decoder) {
         this.query = query;
-        this.id = query.id(mark) + formats.id();
+        this.id = query.id(mark);
         StatsFields.Builder wanted = new StatsFields.Builder();
         this.groupBy = query.groupBy().stream()
                 .map(name -> wanted.add(name, Use.VALUE))

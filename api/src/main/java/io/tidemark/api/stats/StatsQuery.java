@@ -3,6 +3,7 @@ package io.tidemark.api.stats;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.ErrorTextShortener;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.json.BucketParser;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.search.DecimalMark;
@@ -59,12 +60,20 @@ public record StatsQuery(
 
     record Result(Kind kind, String field) {}
 
-    /** @param zone that of {@code by} */
-    public static StatsQuery parse(JsonFieldReader stats, ZoneId zone) {
-        if (stats.value("results").isEmpty()) {
-            throw stats.invalid(
-                    "results", "is missing: give a list such as [{\"sum\":\"ms\"}], or [] for only the counts");
+    /** Checks for {@code results} before unknown fields, because an older CLI blames the API for an unknown field. */
+    public static JsonFieldReader reader(JsonNode stats) {
+        if (stats.isObject() && !stats.hasNonNull("results")) {
+            throw HttpErrorException.badRequest("stats: results is missing: give a list such as [{\"sum\":\"ms\"}],"
+                    + " or [] for only the counts. A client or CLI before 0.13.0 must be upgraded.");
         }
+        return JsonFieldReader.of("stats", stats, FIELDS);
+    }
+
+    /**
+     * @param stats from {@link #reader}
+     * @param zone that of {@code by}
+     */
+    public static StatsQuery parse(JsonFieldReader stats, ZoneId zone) {
         StatsQuery query = new StatsQuery(
                 stats.text("by")
                         .map(by -> BucketParser.parse(by, zone)

@@ -31,6 +31,8 @@ class LogFormatsTest {
         2026-05-20T10:00:00.000Z→undefined→ERROR→a→b¶  at c¶ | time=2026-05-20T10:00:00.000Z;request_id=undefined;level=ERROR;*a→b¶  at c
         [WARNING]→2026-05-20T10:00:00.000Z→r1→slow¶          | level=WARNING;time=2026-05-20T10:00:00.000Z;request_id=r1;*slow
         [INFO]→2026-05-20T10:00:00.000Z→→starting            | level=INFO;time=2026-05-20T10:00:00.000Z;request_id=;*starting
+        [ERROR] KeyError: 7¶Traceback (most recent call last):¶ | level=ERROR;*KeyError: 7¶Traceback (most recent call last):
+        [ERROR] disk full                                    | -
         2026-05-20T10:00:00.000Z→INFO→main.go:12→started     | -
         1→2→INFO→4                                           | -
         REPORT RequestId: r1 was late                        | -

@@ -48,7 +48,13 @@ abstract class LogSearchTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
-        'where':'level=error'                                      ~ 0 1 4
+        'where':'level=error'                                      ~ 0 1 2 4
+        'where':'level=Error','where_ignore_case':true             ~ 0 1 2 4
+        'where':'level=info'                                       ~ 9
+        'filters':[{'value':{'level':[{'prefix':'err'}]}}]         ~ 0 1 2 4
+        'filters':[{'value':{'lambda':{'level':['ERROR']}}}]       ~ 2
+        'filters':[{'value':{'lambda':{'level':['INFO']},'user':{'id':[7]}}}] ~ 1
+        'filters':[{'value':{'a':{'b':{'c':[30]}}}}],'parse':'<_> took <a.b.c> ms' ~ 8
         'where':'level!=error'                                     ~ 9
         'where':'lambda.level=ERROR'                               ~ 2
         'where':'lambda.level=INFO and user.id=7'                  ~ 1
@@ -106,12 +112,82 @@ abstract class LogSearchTest {
         url=/api/*   ~ 10:00 url /health                            ~ 0
         user.id=7    ~ 10:00 id 7                                   ~ 0
         a=x and b=y  ~ 10:00 a=x                                    ~ 0
+        level=error  ~ #level=error msg=failed                      ~ 1
+        status>=500  ~ #checking the status of 503 orders           ~ 0
+        status>=500  ~ shop:443 @'GET /a HTTP/1.1' 502 12           ~ 1
+        status>=500  ~ May 20 10:00:00 web nginx: @'GET /a HTTP/1.1' 502 12 ~ 1
+        status>=500  ~ #@'GET /a HTTP/1.1' 502 12                   ~ 1
+        path=/b      ~ shop:443 @'GET /a HTTP/1.1' 502 12           ~ 0
+        ms>1         ~ shop:443 @'GET /a HTTP/1.1' 502 12           ~ 0
+        lambda.duration_ms>1 ~ 10:00 a/b REPORT RequestId: r1 Duration: 2 ms ~ 1
+        level=error  ~ a/b [ERROR]\t2026-05-20T10:00:00.000Z\tr1\tfailed ~ 1
+        level=error  ~ a/b [INFO]\t2026-05-20T10:00:00.000Z\tr1\tpaid ~ 0
         """)
     void textInNoFormatIsCountedIfItMightMatch(String where, String line, int count) {
-        append(List.of(line.replace("#", NODE + "INFO\t")));
+        append(List.of(line.replace("#", NODE + "INFO\t").replace("@", ACCESS)));
 
         assertSelects("'where':'" + where + "'", "", count);
         assertSelects("'where':'" + where + "','parse':['lambda','none']", "", 0);
+    }
+
+    @Test
+    void lambdaLineWithoutALevelOfItsOwnHasThatOfItsPrefix() {
+        append(List.of(
+                NODE + "ERROR\tInvoke Error \t{'errorType':'Error'}\n",
+                NODE + "ERROR\t{'msg':'failed'}\n",
+                NODE + "ERROR\t{'level':'warn'}\n",
+                NODE + "ERROR\tdisk level: 99\n",
+                NODE + "INFO\tpaid\n",
+                "[ERROR] KeyError: 7\rTraceback (most recent call last):\r  File a.py\n",
+                "'2026-05-20T10:00:00.000Z\\tr1\\tERROR\\tstored as a JSON string'"));
+
+        assertSelects("'where':'level=error'", "0 1 3 5 6", 0);
+        assertSelects("'where':'lambda.level=ERROR'", "0 1 2 3 5 6", 0);
+        assertThat(page("'stats':{'group_by':['level'],'results':[]}")
+                        .path("rows")
+                        .valueStream())
+                .map(JsonNode::toString)
+                .containsExactlyInAnyOrder(json("['error',5]"), json("['warn',1]"), json("['info',1]"));
+        assertThat(page("'fields':'level'").at("/data/0/fields/level").asText()).isEqualTo(json("'error'"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+        <_> job <name> took <ms> ms ~ 10:00 job backup took 30 ms (retry)   ~ 1
+        <_> job <name> took <ms> ms ~ 10:00 job backup took 30 ms¶  at Jobs ~ 1
+        <_> job <name> took <ms> ms ~ 10:00 backup took 30 ms, said the job ~ 0
+        <_> <name> <ms>             ~ ¶  at backup of Jobs                  ~ 0
+        """)
+    void lineThatResemblesAPatternIsCountedForItsFields(String pattern, String line, int count) {
+        append(List.of(line.replace('¶', '\n')));
+        String parse = "'parse':'" + pattern + "',";
+
+        assertSelects(parse + "'where':'name=backup'", "", count);
+        assertSelects(parse + "'where':'name=export'", "", 0);
+        assertSelects(parse + "'where':'host=backup'", "", 0);
+        assertThat(uncomparedOfStats(parse + "'stats':{'group_by':['name'],'results':[]}"))
+                .isEqualTo(count);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        user  ~ user logged in                ~ 0
+        user  ~ unknown user                  ~ 0
+        user  ~ user=ann logged in            ~ 1
+        user  ~ a user came: { user: "ann" }  ~ 1
+        user  ~ {'user' : 'ann','msg':'cut of ~ 1
+        level ~ the level is low              ~ 0
+        level ~ { level: "error" }            ~ 1
+        """)
+    void messageMayHideAFieldOfStatsOnlyIfItGivesTheNameAValue(String field, String message, int count) {
+        append(List.of(NODE + "INFO\t" + message));
+
+        assertThat(uncomparedOfStats("'stats':{'results':[{'distinct':'" + field + "'}]}"))
+                .isEqualTo(count);
+    }
+
+    private int uncomparedOfStats(String fields) {
+        return page(fields).at("/uncompared/count").asInt();
     }
 
     @Test
@@ -218,13 +294,28 @@ abstract class LogSearchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'parse':'logfmt'", "'regex':'e.r'", "'exclude':'x'"})
-    void tokenFitsOnlyItsFormatsAndTexts(String other) {
+    @ValueSource(strings = {"'regex':'e.r'", "'exclude':'x'"})
+    void tokenFitsOnlyItsTexts(String other) {
         append(LINES);
         String query = "'where':'level=error','search':'e','limit':1";
         JsonNode token = read(query).json().path("next_page_token");
 
         assertThat(read(query + ",'page_token':" + token + "," + other).text()).contains("PAGE_TOKEN_REFUSED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'limit':1", "'max_bytes':1,'stats':{'group_by':['n'],'results':[]}"})
+    void tokenContinuesWithOtherFormats(String fields) {
+        append(List.of("{'level':'error','n':1}", "{'level':'error','n':2}", "10:00 {'level':'error','n':3}"));
+        String query = "'where':'level=error'," + fields;
+
+        JsonNode page = page(query);
+        for (int i = 0; i < 2; i++) {
+            page = page(query + ",'parse':'json','page_token':" + page.path("next_page_token"));
+        }
+
+        assertThat(page.path("data").size() + page.path("rows").size()).isOne();
+        assertThat(page.has("uncompared")).isFalse();
     }
 
     @Test
@@ -279,16 +370,24 @@ abstract class LogSearchTest {
     }
 
     @Test
-    void starGivesTheFirst200LeavesAndAPageCountsItsFields() {
+    void starGivesTheFirst200Leaves() {
         append(List.of(IntStream.range(0, 300).mapToObj(i -> "f" + i + "=1").collect(Collectors.joining(" "))));
-        append(List.of("{'a':'" + "x".repeat(2_500_000) + "'}"));
+        append(List.of("{'a':'" + "x".repeat(200_000) + "'}"));
 
         assertThat(page("'fields':'*'").findValues("fields"))
                 .extracting(JsonNode::size)
                 .containsExactly(200, 0);
-        JsonNode twice = page("'fields':['a','value.a']").at("/data/1");
-        assertThat(twice.path("too_large").booleanValue()).isTrue();
-        assertThat(twice.path("fields").isNull()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/records?", "/partitions/0/records?offset=0&"})
+    void recordWithoutRoomForItsFieldsComesWholeWithoutThem(String route) {
+        append(List.of("{'a':'" + "x".repeat(2_500_000) + "'}"));
+
+        JsonNode record = api.get(TOPIC + route + "fields=a,value.a").json().at("/data/0");
+
+        assertThat(record.at("/value/data/a").asText().length()).isEqualTo(2_500_000);
+        assertThat(record.has("too_large") || record.has("fields")).isFalse();
     }
 
     @Test

@@ -60,7 +60,36 @@ abstract class ReleasedTokensTest {
                 .path("next_page_token")
                 .asText();
 
-        assertThat(HexFormat.of().formatHex(Base64.getUrlDecoder().decode(token), HASH_AT, HASH_AT + 4))
-                .isEqualTo(hash);
+        assertThat(hashOf(token)).isEqualTo(hash);
+    }
+
+    /** Release 0.12.0 had the lists {@code numbers} and {@code last} in place of {@code results}. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        924415a8 | "stats":{"results":[]}
+        3bfdfe3e | "stats":{"group_by":["city"],"results":[]}
+        174d6a07 | "stats":{"by":"minute","results":[{"numbers":"n"},{"sum":"n"},{"min":"n"},{"max":"n"}]}
+        fd6fbfa9 | "stats":{"by":"hour","zone":"Asia/Kolkata","group_by":["city","key"],"results":[]}
+        862d35d3 | "stats":{"by":"week","results":[{"last":"n"}]},"search":"Oslo","where":"n>=3"
+        8bd2ee26 | "stats":{"by":"month","results":[{"sum":"n"}]},"decimal_mark":"comma"
+        a6c1eea6 | "stats":{"by":"year","group_by":["n"],"results":[]},"key":"k1"
+        """)
+    void statsQueryHasTheHashOfItsReleasedToken(String hash, String fields) {
+        AwkwardRecords.createTopic(api.tidemark(), "t");
+        String record = """
+            {"key":{"type":"STRING","data":"k1"},"value":{"type":"JSON","data":{"city":"Oslo","n":3}}}""";
+        api.post(TOPICS + "/t/records", record);
+        api.post(TOPICS + "/t/records", record);
+
+        String token = api.post(TOPICS + "/t/records:read", "{\"max_bytes\":1," + fields + "}")
+                .json()
+                .path("next_page_token")
+                .asText();
+
+        assertThat(hashOf(token)).isEqualTo(hash);
+    }
+
+    private static String hashOf(String token) {
+        return HexFormat.of().formatHex(Base64.getUrlDecoder().decode(token), HASH_AT, HASH_AT + 4);
     }
 }

@@ -358,7 +358,8 @@ abstract class StatsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        'stats':{'numbers':['a']}               | group_by, results, digits
+        'stats':{'numbers':['a']}               | A client or CLI before 0.13.0 must be upgraded
+        'stats':{'numbers':['a'],'results':[]}  | group_by, results, digits
         'stats':{'group_by':['a']}              | results is missing
         'stats':{'results':[{'avg':'a'}]}       | allowed are numbers, sum, min, max, last, tally, distinct
         'stats':{'results':['sum']}             | is not a JSON object
@@ -539,6 +540,14 @@ abstract class StatsTest {
         } else {
             assertThat(answer.json().path("rows")).hasSize(1);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'where':'value>6','stats':{", "'stats':{'group_by':['value'],"})
+    void arrayInAFieldNamedValueIsRefusedToo(String start) {
+        append("{'value':[5,7]}");
+
+        assertThat(send(start + "'results':[{'sum':'value'}]}").text()).contains("AMBIGUOUS_ARRAY");
     }
 
     @Test

@@ -225,6 +225,32 @@ abstract class SubscriptionRoutesTest {
                 .contains("is a replay");
     }
 
+    /** Release 0.12.0 refuses a stored replay that has the mark, so only one that needs it may get it. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        name=a*b       | true
+        name=\\"a*b\\" | false
+        a*b=1          | false
+        """)
+    void replayIsMarkedOnlyIfAStarIsAWildcard(String where, boolean isMarked) {
+        put("");
+
+        JsonNode replay = api.post(SUBSCRIPTION + ":replay", "{\"from\":0,\"where\":\"" + where + "\"}")
+                .json();
+
+        assertThat(replay.at("/replay/conditions").asText().contains("wildcards"))
+                .isEqualTo(isMarked);
+    }
+
+    @Test
+    void replayWithAnInvalidConditionIsRefusedByName() {
+        put("");
+
+        assertThat(api.post(SUBSCRIPTION + ":replay", "{\"from\":0,\"where\":\"a=1 or 2\"}")
+                        .text())
+                .contains("INVALID_CONDITION");
+    }
+
     @Test
     void pausedReplayWarnsWhenItIsStartedAgainUnlessItIsRestarted() {
         put("");

@@ -305,7 +305,6 @@ public final class SubscriptionsCommand implements Runnable {
         if (waits) {
             awaitEnd(api, name, replay);
         }
-        selection.requireParsed();
     }
 
     private void awaitEnd(ApiClient api, Name owner, JsonNode replay) throws InterruptedException {

@@ -130,7 +130,7 @@ public final class HistogramCommand implements Runnable {
         if (largest == 0 && heldBack.isEmpty() && listing.isTable() && isSearch() && Terminal.showsErrors()) {
             hints.whyEmpty().ifPresent(spec.commandLine().getErr()::println);
         }
-        uncompared.requireParsed();
+        uncompared.requireParsed(UncomparedWarning.INCOMPLETE);
     }
 
     private void printBars(List<JsonNode> rows, long largest) {

@@ -55,6 +55,8 @@ import picocli.CommandLine.TypeConversionException;
 public final class ReadCommand implements Runnable {
     private static final TypedOffset START = new TypedOffset(TypedOffset.Origin.START, 0);
     private static final TypedOffset END = new TypedOffset(TypedOffset.Origin.END, 0);
+    private static final String SKIPPED_FOR_GOOD = "The cursor file has moved past these records, so a later run does"
+            + " not print them. To get them, read their time range with --parse and without the cursor file.";
 
     @Spec
     CommandSpec spec;
@@ -152,7 +154,7 @@ public final class ReadCommand implements Runnable {
                     spec.commandLine(),
                     "--key, --where, --filters and --newest cannot begin at an offset. Give a time, or -o end --follow");
         }
-        RecordPrinter printer = output.printer(spec, times);
+        RecordPrinter printer = output.printer(spec, times, conditions.parse);
         if (cursorFile.isEmpty()) {
             read(range.parameters(times), printer, needsRange, Optional.empty());
         } else {
@@ -174,7 +176,8 @@ public final class ReadCommand implements Runnable {
         if (hasGaps) {
             throw new CommandFailure("The output is not complete.");
         }
-        uncompared.ifPresent(UncomparedWarning::requireParsed);
+        String outcome = cursorFile.isPresent() ? SKIPPED_FOR_GOOD : UncomparedWarning.INCOMPLETE;
+        uncompared.ifPresent(warning -> warning.requireParsed(outcome));
     }
 
     /** Returns whether the read has reached its end, and has failed only for records that it has named. */
@@ -200,7 +203,8 @@ public final class ReadCommand implements Runnable {
         typed.put("--fields", String.join(",", output.fields));
         Map<String, String> search = new TreeMap<>(filter.parameters());
         search.putAll(conditions.parameters());
-        search.putAll(conditions.parse.parameters());
+        // A later run can add a format for the lines that an earlier one has reported.
+        search.remove("parse");
         typed.put(
                 "search",
                 search.isEmpty()

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
@@ -68,6 +69,7 @@ final class RecordPrinter {
     /** The fields that are printed in place of key and value. */
     private final List<String> fields;
 
+    private final LogFormats lineFormats;
     private final Set<String> unseenFields;
     private final int[] widths;
     private Optional<ReadRecord> example = Optional.empty();
@@ -121,7 +123,7 @@ final class RecordPrinter {
             return parameters;
         }
 
-        RecordPrinter printer(CommandSpec spec, ZoneOption times) {
+        RecordPrinter printer(CommandSpec spec, ZoneOption times, ParseOption parse) {
             List<String> names = names();
             if (names.contains("") || names.contains("*") || (!names.isEmpty() && format == Format.VALUE)) {
                 throw new ParameterException(
@@ -129,7 +131,8 @@ final class RecordPrinter {
                         "--fields needs names such as city,user.id, and the format table, csv or jsonl");
             }
             ZoneId zone = format == Format.TABLE || format == Format.CSV ? times.zone() : ZoneOffset.UTC;
-            return new RecordPrinter(Output.of(spec), format, names, zone, Terminal.showsOutput());
+            return new RecordPrinter(
+                    Output.of(spec), format, names, LogFormats.of(parse.formats), zone, Terminal.showsOutput());
         }
 
         /** A field with the name of one of the first three columns gets its full path, such as value.time. */
@@ -139,10 +142,12 @@ final class RecordPrinter {
         }
     }
 
-    RecordPrinter(Output out, Format format, List<String> fields, ZoneId zone, boolean isTerminal) {
+    RecordPrinter(
+            Output out, Format format, List<String> fields, LogFormats lineFormats, ZoneId zone, boolean isTerminal) {
         this.out = out;
         this.format = format;
         this.fields = fields;
+        this.lineFormats = lineFormats;
         this.unseenFields = new LinkedHashSet<>(fields);
         this.widths = new int[fields.isEmpty() ? 2 : fields.size()];
         this.isTerminal = isTerminal;
@@ -235,7 +240,11 @@ final class RecordPrinter {
     /** Returns the JSON of each field, or an empty string if the record lacks it. */
     private String[] fieldsOf(ReadRecord record) {
         String[] found = new String[fields.size()];
-        Arrays.setAll(found, i -> record.fields().path(fields.get(i)).asText());
+        if (record.fields().isMissingNode()) {
+            Arrays.setAll(found, i -> LargeRecordFields.find(fields.get(i), record, lineFormats));
+        } else {
+            Arrays.setAll(found, i -> record.fields().path(fields.get(i)).asText());
+        }
         unseenFields.removeIf(name -> !found[fields.indexOf(name)].isEmpty());
         return found;
     }

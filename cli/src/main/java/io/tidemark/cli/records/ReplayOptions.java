@@ -36,16 +36,12 @@ public final class ReplayOptions {
         return fields;
     }
 
-    /** Counts the selected records. Warns as a read does. */
+    /** Counts the selected records. Warns as a read does, and fails if a text might match but is in no format. */
     public RecordCount count(ApiClient api, String topic, Map<String, String> fields) {
         RecordCount selected = RecordCount.of(api, topic, fields);
         uncompared.add(selected.histogram());
         uncompared.print();
+        uncompared.requireParsed("Nothing was replayed.");
         return selected;
-    }
-
-    /** Fails if {@link #count} has met a text that might match, but is in no format. */
-    public void requireParsed() {
-        uncompared.requireParsed();
     }
 }

@@ -37,6 +37,8 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
     static final StatsColumn COUNT =
             new StatsColumn("count", Optional.empty(), List.of(), group -> new LongNode(group.count()));
 
+    private static final String TIME_TITLE = "time";
+
     /** A number with a larger exponent is not written out. */
     private static final int MAX_ZEROS = 1_000;
 
@@ -111,7 +113,7 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
         DateTimeFormatter form =
                 DateTimeFormatter.ofPattern(pattern, Locale.ROOT).withZone(zone);
         return new StatsColumn(
-                "time",
+                TIME_TITLE,
                 Optional.empty(),
                 List.of(),
                 group -> orNull(group.time().map(form::format).map(TextNode::new)));
@@ -119,7 +121,8 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
 
     /** A field that is named like another column gets its full path. */
     static StatsColumn name(String field, List<StatsColumn> results) {
-        boolean isTaken = field.matches("time|count|(sum|avg|min|max|last)_.*")
+        boolean isTaken = field.equals(TIME_TITLE)
+                || field.equals(COUNT.title())
                 || results.stream().anyMatch(result -> result.title().equals(field));
         return new StatsColumn(
                 isTaken ? Condition.fullPath(field) : field,
@@ -145,7 +148,8 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
     /** Returns a number that is largest for the first row of {@code --top}. */
     Optional<BigDecimal> rank(MergedGroup group) {
         try {
-            return Optional.of(new BigDecimal(text(group, ""))).map(n -> title.startsWith("min_") ? n.negate() : n);
+            BigDecimal number = new BigDecimal(text(group, ""));
+            return Optional.of(kinds.contains(Kind.MIN) ? number.negate() : number);
         } catch (NumberFormatException noNumber) {
             return Optional.empty();
         }

@@ -150,7 +150,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
         columns.addAll(results);
         Map<String, String> selected = range.parameters(times);
         ApiClient api = connection.connect();
-        StatsRead.Result stats = ask(api, selected, results);
+        StatsRead.Result stats = aggregate(api, selected, results);
         List<MergedGroup> groups =
                 top.isPresent() ? MergedGroup.top(stats.groups(), top.get(), results.get(0)::rank) : stats.groups();
         StatsColumn.print(columns, groups, format, spec);
@@ -169,17 +169,17 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
             throw new CommandFailure(
                     "The results are incomplete. " + firstLoss + " Missing offsets in all: " + lostOffsets + ".");
         }
-        UncomparedWarning.requireParsed(stats.uncompared());
+        UncomparedWarning.requireParsed(stats.uncompared(), UncomparedWarning.INCOMPLETE);
     }
 
     private List<StatsColumn> results() {
-        List<StatsColumn> asked = spec.commandLine().getParseResult().matchedOptionsSet().stream()
+        List<StatsColumn> requested = spec.commandLine().getParseResult().matchedOptionsSet().stream()
                 .flatMap(option -> StatsColumn.of(option, digits))
                 .toList();
-        return asked.isEmpty() ? List.of(StatsColumn.COUNT) : asked;
+        return requested.isEmpty() ? List.of(StatsColumn.COUNT) : requested;
     }
 
-    private StatsRead.Result ask(ApiClient api, Map<String, String> selected, List<StatsColumn> results) {
+    private StatsRead.Result aggregate(ApiClient api, Map<String, String> selected, List<StatsColumn> results) {
         ObjectNode query = JsonNodeFactory.instance.objectNode();
         Stream.of(selected, filter.parameters(), conditions.parameters()).forEach(part -> part.forEach(query::put));
         conditions.decimalMark.ifPresent(mark -> query.put("decimal_mark", mark.name()));

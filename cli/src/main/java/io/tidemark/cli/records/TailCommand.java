@@ -64,7 +64,7 @@ public final class TailCommand implements Runnable {
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
         }
         ApiClient api = connection.connect();
-        RecordPrinter printer = output.printer(spec, times);
+        RecordPrinter printer = output.printer(spec, times, parse);
         Map<String, String> parameters = output.parameters(parse);
         parameters.putAll(filter.parameters());
         List<PartitionTail> partitions = PartitionTail.of(api, source, parameters);

@@ -9,6 +9,8 @@ import java.util.Locale;
 
 /** Counts the records that the API could not parse or compare, and names them on standard error. Used by one thread. */
 final class UncomparedWarning {
+    static final String INCOMPLETE = "The results may be incomplete.";
+
     private final ConditionOptions conditions;
     private UncomparedSum sum = UncomparedSum.NONE;
     private long printed;
@@ -18,24 +20,28 @@ final class UncomparedWarning {
         this.conditions = conditions;
     }
 
-    /** Fails if a record that might count was in no format. Call this after the results are printed. */
-    static void requireParsed(UncomparedSum sum) {
+    /**
+     * Fails if a record that might count was in no format.
+     *
+     * @param outcome a sentence that says what this means for the command
+     */
+    static void requireParsed(UncomparedSum sum, String outcome) {
         if (sum.hasUnparsed()) {
-            throw new CommandFailure("The results may be incomplete, because some text could not be parsed."
-                    + " Give its format with --parse, such as --parse json or --parse '<_> <level> <message>'."
+            throw new CommandFailure("Some text could not be parsed. " + outcome
+                    + " Give the text's format with --parse, such as --parse json or --parse '<_> <level> <message>'."
                     + " To skip such text, name the formats to use, and then --parse none.");
         }
     }
 
-    void requireParsed() {
-        requireParsed(sum);
+    void requireParsed(String outcome) {
+        requireParsed(sum, outcome);
     }
 
     /** A read that follows has no end. It warns when it has caught up, and again whenever the count has doubled. */
-    void add(JsonNode answer) {
-        sum = sum.plus(answer);
-        isComplete = !answer.has("next_page_token");
-        if (answer.path("caught_up").asBoolean() && sum.count() >= 2 * printed) {
+    void add(JsonNode response) {
+        sum = sum.plus(response);
+        isComplete = !response.has("next_page_token");
+        if (response.path("caught_up").asBoolean() && sum.count() >= 2 * printed) {
             print();
         }
     }

@@ -342,18 +342,10 @@ final class DeliveryCommandsIT {
         String replay = "subscriptions replay sums s --from -1h --wait --where sum>100";
 
         assertThat(result(replay).err()).contains("--decimal-mark");
-        HttpRequest request = HttpRequest.newBuilder(
-                        SERVER.url().resolve("/v3/clusters/local/topics/sums/subscriptions/s:replay"))
-                .header("content-type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"from\":0,\"where\":\"sum>100\"}"))
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(request, HttpResponse.BodyHandlers.discarding())
-                        .statusCode())
-                .isEqualTo(200);
-        ConditionWaiter.until(
-                () -> run("subscriptions describe sums s-replay").out(),
-                out -> out.contains("WAITING") && out.contains("decimal_mark"));
+        replayOverHttp("sums", "sum>100");
+        String waiting = ConditionWaiter.until(
+                () -> run("subscriptions describe sums s-replay --format jsonl").out(), out -> out.contains("WAITING"));
+        assertThat(waiting).contains("\"error_name\":\"DECIMAL_MARK_NEEDED\"", "start it with decimal_mark");
         assertThat(received).isEmpty();
 
         run("subscriptions delete sums s-replay");
@@ -362,7 +354,7 @@ final class DeliveryCommandsIT {
     }
 
     @Test
-    void replayReadsLogLinesAndCountsThoseInNoFormat() {
+    void replayWithTextInNoFormatIsRefusedByTheCliAndCountedOverHttp() throws IOException, InterruptedException {
         List.of("[ms:7]", "ms=5", "[ms:8]", "ms=1", "[ms:9]").forEach(line -> run("write lines " + line));
         run("subscriptions create lines s" + option);
         String replay = "subscriptions replay lines s --from -1h --wait --where ms>2";
@@ -370,12 +362,32 @@ final class DeliveryCommandsIT {
         CommandResult unparsed = result(replay);
 
         assertThat(unparsed.status()).isOne();
-        assertThat(unparsed.err()).contains("3 records were left out", "--parse");
-        assertThat(run("subscriptions describe lines s-replay --format jsonl").out())
-                .contains("\"handled\":1,\"uncompared\":3");
+        assertThat(unparsed.err()).contains("3 records were left out", "--parse", "Nothing was replayed");
+        assertThat(result("subscriptions describe lines s-replay").status()).isOne();
+        assertThat(received).isEmpty();
+
+        replayOverHttp("lines", "ms>2");
+        String done = ConditionWaiter.until(
+                () -> run("subscriptions describe lines s-replay --format jsonl")
+                        .out(),
+                out -> out.contains("DONE"));
+        assertThat(done).contains("\"handled\":1,\"uncompared\":3");
         run(replay + " --parse logfmt --parse [ms:<ms>]");
         assertThat(run("subscriptions describe lines s-replay --format jsonl").out())
                 .contains("\"handled\":4,\"uncompared\":0");
+    }
+
+    private static void replayOverHttp(String topic, String where) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        SERVER.url().resolve("/v3/clusters/local/topics/" + topic + "/subscriptions/s:replay"))
+                .header("content-type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"from\":0,\"where\":\"" + where + "\"}"))
+                .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            assertThat(http.send(request, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(200);
+        }
     }
 
     private static CommandResult run(String line) {

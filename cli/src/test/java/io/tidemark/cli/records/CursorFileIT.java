@@ -121,6 +121,20 @@ class CursorFileIT {
     }
 
     @Test
+    void exportContinuesWithAnotherParseAndSaysThatUnparsedRecordsAreBehindIt() {
+        command("write", topic, "level=error");
+        command("write", topic, "10:00 level=error");
+        CommandResult first = export.run("--where=level=error", VALUES);
+        command("write", topic, "10:01 level=error");
+
+        CommandResult next = export.run("--where=level=error", VALUES, "--parse=<_> <*logfmt>");
+
+        assertThat(next).isEqualTo(new CommandResult(0, "level=error\n10:01 level=error\n", ""));
+        assertThat(first.status()).isOne();
+        assertThat(first.err()).contains("--parse", "a later run does not print them");
+    }
+
+    @Test
     void readWhoseEndIsAheadGoesOn() {
         export.run("--to=2099-01-01T00:00Z", VALUES);
 

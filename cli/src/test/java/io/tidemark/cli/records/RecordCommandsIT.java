@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.Main;
 import io.tidemark.cli.client.Output;
@@ -131,7 +132,8 @@ class RecordCommandsIT {
         for (RecordPrinter.Format format : RecordPrinter.Format.values()) {
             ByteArrayOutputStream terminal = new ByteArrayOutputStream();
 
-            new RecordPrinter(new Output(terminal), format, List.of(), ZoneOffset.UTC, true).print(List.of(record));
+            new RecordPrinter(new Output(terminal), format, List.of(), LogFormats.DEFAULT, ZoneOffset.UTC, true)
+                    .print(List.of(record));
 
             assertThat(terminal.toString(UTF_8))
                     .containsIgnoringCase("=1+1\\u001b[2J\\u009b\\u202e")

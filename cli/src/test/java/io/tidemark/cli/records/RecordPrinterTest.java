@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.cli.client.Output;
 import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
@@ -43,7 +44,7 @@ class RecordPrinterTest {
                 .toList();
         ByteArrayOutputStream csv = new ByteArrayOutputStream();
 
-        new RecordPrinter(new Output(csv), RecordPrinter.Format.CSV, List.of(), zone, false)
+        new RecordPrinter(new Output(csv), RecordPrinter.Format.CSV, List.of(), LogFormats.DEFAULT, zone, false)
                 .print(times.stream()
                         .map(ms -> new ReadRecord(0, 0, ms, "CreateTime", NONE, NONE, NONE, MissingNode.getInstance()))
                         .toList());
@@ -80,7 +81,13 @@ class RecordPrinterTest {
             }
         };
 
-        new RecordPrinter(new Output(json), RecordPrinter.Format.JSONL, List.of(), ZoneOffset.UTC, false)
+        new RecordPrinter(
+                        new Output(json),
+                        RecordPrinter.Format.JSONL,
+                        List.of(),
+                        LogFormats.DEFAULT,
+                        ZoneOffset.UTC,
+                        false)
                 .print(records);
 
         assertThat(printedBeforeLast).hasValueGreaterThan(18 << 20);

@@ -327,6 +327,26 @@ class SearchCommandsIT {
     }
 
     @Test
+    void recordWithoutRoomForItsFieldsInAPageIsPrintedAllTheSame() {
+        String body = "x".repeat(3_000_000);
+        post("topics", "{'topic_name':'bodies','configs':[{'name':'max.message.bytes','value':'4400000'}]}");
+        post(
+                "topics/bodies/records",
+                "{'key':{'type':'STRING','data':'k'},'headers':[{'name':'h','value':'dg=='}],"
+                        + "'value':{'type':'STRING','data':'10:00 id=1 body=" + body + "'}}");
+
+        for (String command : List.of("read bodies", "read bodies --where=id=1", "tail bodies")) {
+            String words = command + " --format=csv --fields=id,body,key,headers.h,none";
+            CommandResult result =
+                    run(Stream.concat(Stream.of(words.split(" ", -1)), Stream.of("--parse=<_> <*logfmt>"))
+                            .toArray(String[]::new));
+
+            assertThat(result.status()).as(result.err()).isZero();
+            assertThat(result.out().replace(body, "BODY")).as(command).endsWith(",1,BODY,k,v,\n");
+        }
+    }
+
+    @Test
     void parseReachesGroupsAndSums() {
         assertThat(run("stats", "banners", "--parse=<at> took <ms> ms", "--group-by=at", "--sum=ms", "--format=csv")
                         .out())

@@ -114,6 +114,7 @@ class StatsCommandIT {
         readings --percentile 101:t             | 2 | from 0 to 100
         readings --avg t --digits 3             | 2 | only the results of --percentile
         readings --percentile 50:t,d --distinct t,d --max-groups 1 | 1 | Round percentiles with --digits 3
+        readings --distinct t,d,key,value --max-groups 1 | 1 | distinct counts. Ask for fewer groups
         readings --percentile 50:d              | 0 | 2 of 6 records have no number in d.
         readings --distinct dd                  | 0 | No group has a value for the field dd.
         readings --top 0                        | 2 | must be 1 or more

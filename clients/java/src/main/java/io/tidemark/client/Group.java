@@ -1,9 +1,8 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.stats.MergedGroup;
 import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,7 +13,7 @@ public interface Group {
     record Numbers(long count, BigDecimal sum, BigDecimal min, BigDecimal max) {
         /** Returns the average with up to 17 digits, as many as a double has. */
         public BigDecimal average() {
-            return sum.divide(BigDecimal.valueOf(count), new MathContext(17, RoundingMode.HALF_EVEN));
+            return MergedGroup.average(sum, count);
         }
     }
 

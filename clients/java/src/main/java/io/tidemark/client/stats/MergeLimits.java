@@ -8,27 +8,32 @@ public final class MergeLimits {
     private static final long CHARS_PER_GROUP = 1_000;
 
     private final long maxGroups;
+    private final boolean hasPercentiles;
     private final Function<Excess, RuntimeException> failure;
     private long groups;
     private long entries;
     private long chars;
 
-    /** @param isOfEntries whether the tallies and distinct values have exceeded their limit */
-    public record Excess(String limit, boolean isOfEntries) {
+    /**
+     * @param isOfEntries whether the tallies and distinct values have exceeded their limit
+     * @param hasPercentiles whether the query has numbers that rounding would make fewer
+     */
+    public record Excess(String limit, boolean isOfEntries, boolean hasPercentiles) {
         /** Takes the names that the caller has for these options. */
         public String message(String maxGroups, String digits) {
             if (isOfEntries) {
-                return "There are more than " + limit + ". Round percentiles with " + digits
-                        + " 3, ask for fewer groups or" + " fewer records, or raise " + maxGroups
-                        + ". For many more, query the topic's Iceberg table.";
+                String start = hasPercentiles ? "Round percentiles with " + digits + " 3, ask" : "Ask";
+                return "There are more than " + limit + ". " + start + " for fewer groups or fewer records, or raise "
+                        + maxGroups + ". For many more, query the topic's Iceberg table.";
             }
             return "There are more than " + limit
                     + ". Ask for a larger unit of time, fewer fields or fewer records, or raise " + maxGroups + ".";
         }
     }
 
-    MergeLimits(int maxGroups, Function<Excess, RuntimeException> failure) {
+    MergeLimits(int maxGroups, RowLayout layout, Function<Excess, RuntimeException> failure) {
         this.maxGroups = maxGroups;
+        this.hasPercentiles = layout.results().stream().anyMatch(result -> result.kind() == Kind.TALLY);
         this.failure = failure;
     }
 
@@ -48,15 +53,19 @@ public final class MergeLimits {
 
     void check() {
         if (groups > maxGroups) {
-            throw failure.apply(new Excess(maxGroups + " groups", false));
+            throw failure.apply(new Excess(maxGroups + " groups", false, hasPercentiles));
         }
         if (entries > ENTRIES_PER_GROUP * maxGroups) {
             throw failure.apply(new Excess(
-                    ENTRIES_PER_GROUP * maxGroups + " different values in the percentiles and distinct counts", true));
+                    ENTRIES_PER_GROUP * maxGroups + " different values in the percentiles and distinct counts",
+                    true,
+                    hasPercentiles));
         }
         if (chars > CHARS_PER_GROUP * maxGroups) {
             throw failure.apply(new Excess(
-                    CHARS_PER_GROUP * maxGroups + " characters in the names and values of the groups", false));
+                    CHARS_PER_GROUP * maxGroups + " characters in the names and values of the groups",
+                    false,
+                    hasPercentiles));
         }
     }
 }

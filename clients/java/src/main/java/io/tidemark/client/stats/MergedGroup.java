@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.client.Group;
 import io.tidemark.client.page.Page;
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -78,7 +80,12 @@ public final class MergedGroup implements Group {
 
     /** Needs only the count and the sum, because the extremes play no part in an average. */
     public Optional<BigDecimal> average(String field) {
-        return decimal(Kind.SUM, field).map(sum -> new Numbers(numberCount(field), sum, sum, sum).average());
+        return decimal(Kind.SUM, field).map(sum -> average(sum, numberCount(field)));
+    }
+
+    /** Returns the average with up to 17 digits, as many as a double has. */
+    public static BigDecimal average(BigDecimal sum, long count) {
+        return sum.divide(BigDecimal.valueOf(count), new MathContext(17, RoundingMode.HALF_EVEN));
     }
 
     private long numberCount(String field) {

@@ -56,7 +56,8 @@ public final class StatsRead {
         this.caller = caller;
         this.request = query.deepCopy();
         request.withArray("/stats/results");
-        this.merge = new RowMerge(new RowLayout(request.path("stats")), new MergeLimits(maxGroups, caller::overLimit));
+        RowLayout layout = new RowLayout(request.path("stats"));
+        this.merge = new RowMerge(layout, new MergeLimits(maxGroups, layout, caller::overLimit));
     }
 
     /** @param forChain fetches the pages after the first */
@@ -89,8 +90,8 @@ public final class StatsRead {
     }
 
     /** Returns the page without its rows. It parses under the lock, because a tree is much larger than its text. */
-    private synchronized Page add(byte[] answer) {
-        Page page = Page.parse(answer).orElseThrow(api::strangeAnswer);
+    private synchronized Page add(byte[] response) {
+        Page page = Page.parse(response).orElseThrow(api::strangeAnswer);
         ObjectNode fields = (ObjectNode) page.fields();
         uncompared = uncompared.plus(fields);
         fields.path("without_number")
