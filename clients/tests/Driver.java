@@ -221,6 +221,7 @@ public class Driver {
                 case "regex" -> query.regex(value.textValue());
                 case "exclude" -> value.isArray() ? query.exclude(texts(value)) : query.exclude(value.textValue());
                 case "parse" -> value.isArray() ? query.parse(texts(value)) : query.parse(value.textValue());
+                case "fields" -> value.isArray() ? query.fields(texts(value)) : query.fields(value.textValue());
                 case "key" -> query.key(value.textValue());
                 case "exact_key" -> query.exactKey(value.isTextual() ? value.asText() : untagged(value));
                 case "filters" -> query.filters(value.isNull() ? null : value.toString());
@@ -284,6 +285,9 @@ public class Driver {
                     .limit(job.path("take").asLong(Long.MAX_VALUE))
                     .forEach(record -> found.add(shown(record, job)));
             found.addAll(lost);
+            if (job.has("with_uncompared")) {
+                return List.of(found, records.uncompared());
+            }
             if (job.has("with_held_back")) {
                 return List.of(found, records.heldBack());
             }
@@ -385,6 +389,9 @@ public class Driver {
     }
 
     private static Object shown(TopicRecord record, JsonNode job) {
+        if (job.has("only_fields")) {
+            return record.fields();
+        }
         if (job.has("brief")) {
             return Arrays.asList(record.partition(), record.key(), record.text().orElse(null));
         }

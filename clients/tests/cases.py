@@ -166,7 +166,6 @@ class Writing(Case):
 
         self.assertEqual((answer["stored"], answer["refused"]), ([0], [1, 2]))
 
-    @only_on("server", "functions")
     def test_any_route_names_the_cause_of_a_write_that_stores_nothing(self):
         for route, body in ("records", [{}, {}]), ("records:batch", {"entries": [{"id": "a"}]}):
             self.fails("^There is no topic", "request", method="POST", path=f"/topics/{self.topic}/{route}", body=body)
@@ -329,7 +328,6 @@ class OwnKey(Case):
     def readings(self, count, size=1):
         return [keyed(f"k{n % 50}", str(n).ljust(size, "x")) for n in range(count)]
 
-    @only_on("server", "functions")
     def test_call_without_the_reading_that_has_a_wrong_clock_stores_each_other_once(self):
         for count, place, limit in (100, 37, 1 << 20), (100, 0, 1 << 20), (100, 90, 1000), (10_100, 5037, 1 << 20):
             self.topic += "-2"
@@ -382,7 +380,7 @@ class OwnKey(Case):
         self.assertEqual(self.write_job(**job), {"result": 4})
         self.assertEqual([plain(record["value"])["json"]["n"] for record in self.do("read")], [1, 2, 2**40, 4])
 
-    @only_on("server", "release")
+    @only_on("server")
     def test_call_after_the_limit_is_raised_for_one_record_stores_each_once(self):
         self.create(partitions=2, max_message_bytes=2000)
         values = ["a", "b", "c" * 3000, "d", "e"]
@@ -403,7 +401,7 @@ class OwnKey(Case):
 
         self.assertEqual((self.write_job(records=records), self.texts()), ({"result": 3}, [*"abc"]))
 
-    @only_on("server", "release")
+    @only_on("server")
     def test_fixed_size_is_never_halved_and_survives_a_higher_limit(self):
         self.create(max_message_bytes=2000)
         self.assertEqual(self.write_job(count=40, size=400, batch_bytes=9000)["stored"], [])
@@ -640,6 +638,8 @@ class Conditions(Case):
             ("has not reached its end", {"query": {"key": "a", "limit": 0, "newest_first": True}}),
             ("no end, search or filters", {"query": {"key": "a", "end": "now"}}),
             ("no end, search or filters", {"query": {"key": "a", "search": "first"}}),
+            ("no end, search or filters", {"query": {"key": "a", "regex": "first"}}),
+            ("no end, search or filters", {"query": {"key": "a", "exclude": "second"}}),
             ("no end, search or filters", {"query": {"key": "a", "filters": [{"value": ["first"]}]}}),
             ("must be committed", {"query": {"key": "a", "read_committed": False}}),
             ("several partitions", {"query": {"start": "-1h"}}),
@@ -875,7 +875,6 @@ class Amounts(Case):
         self.assertRegex(self.warnings("read", query=self.search()), "2 so far.*n/a")
         self.assertEqual(self.warnings("read", query=self.search()), "")
 
-    @only_on("server", "functions")
     def test_read_fails_if_a_decimal_mark_would_decide(self):
         self.create()
         self.write("800,50", "900", "1.200,00", "")
@@ -893,7 +892,6 @@ class LogLines(Case):
         "10:01 FATAL level=error",
     )
 
-    @only_on("server", "functions")
     def test_lines_have_fields_and_a_text_that_might_match_gives_a_warning(self):
         self.create()
         self.write(*self.LINES)
@@ -904,7 +902,6 @@ class LogLines(Case):
         formats = ["<_> <_> <*logfmt>", "none"]
         self.assertEqual(self.texts(query={"where": "level=error", "parse": formats}), [self.LINES[3]])
 
-    @only_on("server", "functions")
     def test_parse_reaches_stats_and_splits(self):
         self.create()
         self.write(*self.LINES)
@@ -916,7 +913,51 @@ class LogLines(Case):
         self.assertRegex(self.warnings("stats", query={"group_by": ["level"]}), "no format of parse fits.*FATAL")
         self.assertIn('"backup"', json.dumps(self.do("stats", query=query | {"group_by": ["name"]})["groups"]))
 
-    @only_on("server", "functions")
+    def test_fields_come_with_each_record_of_a_read_a_follower_and_a_split(self):
+        self.create()
+        self.write(*self.LINES[:3], '{"level":7,"user":{"id":[1]}}')
+        query = {"fields": ["level", "lambda.request_id", "user"]}
+        fields = [{"level": "error"}, {"level": "error", "lambda.request_id": "id-1"}, {}]
+        fields.append({"level": 7, "user": {"id": [1]}})
+        (split,) = self.do("splits", query=query)["texts"]
+
+        self.assertEqual(self.do("read", only_fields=True, query={"split": split}), fields)
+        self.assertEqual(self.do("follow", only_fields=True, take=4, query=query), fields)
+        self.assertEqual(self.do("read", only_fields=True, take=1, query={"fields": "*"})[0]["msg"], "disk full")
+        self.fails("came without fields", "read", only_fields=True)
+        # From the third page on, some clients read the binary form.
+        self.proxy.fate = self.one_record_a_page
+        self.proxy.requests.clear()
+        self.assertEqual(self.do("read", only_fields=True, query=query), fields)
+        self.assertEqual(len(self.proxy.requests), 4)
+
+    def one_record_a_page(self, request):
+        request.body = json.dumps(json.loads(request.body) | {"limit": 1}).encode()
+        return PASS
+
+    def test_read_counts_the_unparsed_records_of_all_pages(self):
+        self.create()
+        self.write(*2 * self.LINES)
+        self.proxy.fate = self.one_record_a_page
+
+        for more, counts in ({}, (4, 2)), ({"parse": ["lambda", "logfmt", "none"]}, (4, 0)):
+            found, uncompared = self.do("read", with_uncompared=True, query={"where": "level=error", **more})
+            self.assertEqual((len(found), uncompared), counts)
+
+    def test_cursor_continues_with_other_formats_and_fields_and_then_keeps_them(self):
+        self.create()
+        self.write('{"level":"error"}')
+        query = {"where": "level=error", "limit": 1}
+        _, cursor = self.do("read", language=f"old_{self.language}", with_cursor=True, query=query)
+        self.write(self.LINES[3], self.LINES[3])
+        changed = {"parse": "<time> <_> <*logfmt>", "fields": "time"}
+
+        for given in query | changed, changed | {"limit": 1}:
+            found, later = self.do("read", only_fields=True, with_cursor=True, query=given | {"cursor": cursor})
+            self.assertEqual(found, [{"time": "10:01"}])
+        for given in query, {}:
+            self.assertEqual(self.do("read", only_fields=True, query=given | {"cursor": later}), [{"time": "10:01"}])
+
     def test_regex_and_exclude_select_by_text(self):
         self.create()
         self.write(*self.LINES)
@@ -1559,7 +1600,7 @@ class Splits(WithSplits):
             self.fails("is of a split", "write_unless", query={"split": split}, record=keyed("a"))
 
 
-@only_on("server", "release")
+@only_on("server")
 class CursorsOverAnUpgrade(WithSplits):
     def test_cursor_passes_back_and_forth_between_these_clients_and_those_of_the_last_release(self):
         self.create(partitions=2)
@@ -1615,9 +1656,9 @@ class MergedSplits(WithSplits):
         self.assertTrue(any("split_bytes" in body for body in self.bodies()))
 
 
-@only_on("server", "release")
+@only_on("server")
 class WritesOverAnUpgrade(Case):
-    """The clients and the commands of both releases meet the API of both."""
+    """The API is upgraded first, so the clients and the CLI of both releases meet it."""
 
     def test_clients_store_good_records_and_call_no_refused_one_stored(self):
         good = [keyed(f"k{n % 50}", str(n).ljust(200, "x")) for n in range(100)]
@@ -1681,6 +1722,31 @@ class Tour(Case):
         self.assertEqual(self.do("write_unless", query={"key": "a"}, meanwhile=[keyed("b")], record=keyed("a")), [0, 3])
 
 
+@only_on("server")
+class TourOverAnUpgrade(Tour):
+    """Until they are upgraded too, the clients of the last release can do everything but stats."""
+
+    language = f"old_{Case.language}"
+
+    def test_stats_fails_and_names_the_side_to_upgrade(self):
+        self.create()
+        self.write('{"n":1}')
+
+        for query in {}, {"numbers": ["n"]}:
+            self.fails("client or CLI before 0.13.0 must be upgraded", "stats", query=query)
+
+    @unittest.skipUnless(Case.language == LANGUAGES[-1], "it uses no client, so it runs once")
+    def test_stats_of_the_cli_fails_and_names_the_side_to_upgrade(self):
+        self.create()
+
+        words = [os.environ["CASES_OLD_COMMAND"], "stats", self.topic, "--sum", "n"]
+        result = subprocess.run(words, text=True, capture_output=True, check=False)
+
+        self.assertEqual((result.returncode, result.stdout), (1, ""))
+        self.assertIn("client or CLI before 0.13.0 must be upgraded", result.stderr)
+        self.assertNotIn("API is older", result.stderr)
+
+
 class Errors(Case):
     def write_fails(self, message, most_requests=1, **job):
         answer = self.fails(message, "write", record={"value": None}, **job)
@@ -1738,7 +1804,7 @@ class Errors(Case):
 
         self.assertNotIn("Signature=", answer["error"])
 
-    @only_on("server", "release")
+    @only_on("server")
     def test_expired_token_is_named_and_not_shown(self):
         self.proxy.fate = lambda request: (401, {"message": f"expired: {request.headers['authorization']}"}, {})
 
@@ -1809,7 +1875,6 @@ class Proxies(Case):
 
 
 class Queues(Case):
-    @only_on("server", "functions")
     def test_work_creates_its_queue_and_acknowledges_with_the_next_receive(self):
         self.create()
         self.write(*"abcde")
@@ -1824,7 +1889,6 @@ class Queues(Case):
         routes = Counter(request.path.rpartition(":")[2] for request in self.proxy.requests)
         self.assertEqual((routes["receive"], routes["acknowledge"]), (6, 1))
 
-    @only_on("server", "functions")
     def test_work_warns_once_if_the_group_sets_no_wait(self):
         self.create()
         self.write(*"abc")
@@ -1840,7 +1904,6 @@ class Queues(Case):
             self.assertEqual(logged.count(f"{group} sets no wait"), count)
             self.assertEqual(logged.count("also gets aborted records"), count)
 
-    @only_on("server", "functions")
     def test_queues_with_one_name_on_two_topics_have_separate_dead_letters(self):
         job = {"group": self.topic, "log": str(self.calls), "stop_after": 1}
         for _ in range(2):
@@ -1856,7 +1919,6 @@ class Queues(Case):
         own = self.directly("GET", f"/topics/{self.topic}/queues/{job['group']}")["dead_letter_topic"]
         self.assertEqual(len(self.do("read", topic=own)), 1)
 
-    @only_on("server", "functions")
     def test_failure_releases_and_reject_makes_a_letter_with_its_reason(self):
         self.create()
         self.write("fail", "reject", "fine")
@@ -1958,7 +2020,7 @@ class Queues(Case):
         wait_until(lambda: in_time() >= times, "renewals come before the lock would end")
         self.assertNotIn("A lock has ended", worker.logged())
 
-    @only_on("server", "release")
+    @only_on("server")
     def test_lock_is_renewed_while_its_handler_runs(self):
         self.assert_renews_in_time(lock_ms=4000, fates=[PASS], times=4)
 
@@ -2105,7 +2167,7 @@ class Events(Case):
     def test_other_event_is_an_error(self):
         self.fails("has no records", "event", event={"Records": []})
 
-    @only_on("server", "release")
+    @only_on("server")
     def test_event_of_a_real_subscription_gives_the_records_of_a_read(self):
         self.create()
         records = [

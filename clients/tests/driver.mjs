@@ -32,6 +32,7 @@ function tagged(data) {
 }
 
 function shown(record, job) {
+  if (job.only_fields) return record.fields;
   if (job.brief) {
     return [record.partition, record.key, record.text];
   }
@@ -105,6 +106,7 @@ async function read(topic, job) {
   for await (const record of records) {
     if (found.push(shown(record, job)) === job.take) break;
   }
+  if (job.with_uncompared) return [found, records.uncompared];
   if (job.with_held_back) return [found, Object.fromEntries(records.heldBack)];
   return job.with_cursor ? [found.concat(lost), records.cursor] : found.concat(lost);
 }

@@ -38,6 +38,8 @@ def tagged(data):
 def shown(record, job):
     if job.get("brief"):
         return [record.partition, record.key, record.text]
+    if job.get("only_fields"):
+        return record.fields
     return {
         "partition": record.partition,
         "offset": record.offset,
@@ -139,6 +141,8 @@ def run(job):
             on_lost = (lambda e: lost.append([e.partition, e.from_offset, e.to_offset])) if job.get("on_lost") else None
             records = getattr(topic, job["do"])(**job.get("query", {}), on_lost=on_lost)
             found = [shown(record, job) for record in islice(records, job.get("take"))] + lost
+            if job.get("with_uncompared"):
+                return [found, records.uncompared]
             if job.get("with_held_back"):
                 return [found, records.held_back]
             return [found, records.cursor] if job.get("with_cursor") else found

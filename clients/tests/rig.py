@@ -16,7 +16,7 @@ from proxy import Proxy
 URL = os.environ["TIDEMARK_URL"]
 HOST = os.environ["CASES_HOST"]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
-# "old_python" is the client of the last release. The host "release" is its server.
+# "old_python" is the client of the last release. Users upgrade the API first, so it meets the new one.
 COMMANDS = {
     age + each: shlex.split(os.environ[f"CASES_{age}{each}".upper()]) for each in LANGUAGES for age in ("", "old_")
 }

@@ -4,6 +4,7 @@ import { textOrBytes, textsIn, toBase64 } from "./encoding.ts";
 import type { Fields } from "./records.ts";
 
 const TOO_LARGE = 4;
+const HAS_FIELDS = 8;
 const SCHEMA_HEADERS = ["__key_schema_id", "__value_schema_id"];
 /** A zero, and the id of a schema. */
 const SCHEMA_TAG_BYTES = 5;
@@ -39,9 +40,11 @@ export function parseBinaryPage(page: Uint8Array): { data: Fields[] } {
   const data: Fields[] = [];
   while (at < page.length) {
     const [partition_id, offset, timestamp] = [number(), long(), long()];
-    if (view.getUint8(at++) & TOO_LARGE) throw new RangeError("A record is too large.");
+    const flags = view.getUint8(at++);
+    if (flags & TOO_LARGE) throw new RangeError("A record is too large.");
     const record: Fields = { partition_id, offset, timestamp, key: payload(), value: payload(), headers: [] };
     for (let left = number(); left > 0; left--) record.headers.push(header());
+    if (flags & HAS_FIELDS) record.fields = JSON.parse(textOrBytes(field() ?? "") as string) as Fields["fields"];
     data.push(record);
   }
   if (at !== page.length) throw new RangeError("The page is cut.");

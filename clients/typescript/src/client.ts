@@ -14,7 +14,7 @@ import { Reader, type ReaderOptions, type Records } from "./read.ts";
 import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.ts";
 import { compareSettings } from "./settings.ts";
 import { findSplits, parseSplit, type Splits } from "./splits.ts";
-import { type Question, type Stats, StatsRead } from "./stats.ts";
+import { type AggregationOptions, type Stats, StatsRead } from "./stats.ts";
 import { forApi, localText, moves, retentionMs, type Time, timeMs } from "./times.ts";
 import { type Many, Writer } from "./write.ts";
 
@@ -66,6 +66,8 @@ interface SearchOptions extends ReaderOptions {
   decimalMark?: "point" | "comma";
   /** The formats of values that are not JSON, such as "json" or "<_> job <name> took <ms> ms". */
   parse?: string | string[];
+  /** What each record has in its `fields`, such as `["level", "lambda.request_id"]`, or "*" for all. */
+  fields?: string | string[];
   partition?: number;
   /** True by default. */
   readCommitted?: boolean;
@@ -84,7 +86,8 @@ export interface ReadOptions extends SearchOptions {
 
 export type SplitOptions = Omit<ReadOptions, "cursor" | "limit" | "onLost" | "split">;
 
-export type StatsOptions = Omit<ReadOptions, "cursor" | "limit" | "newestFirst" | "split"> & Question;
+export type StatsOptions = Omit<ReadOptions, "cursor" | "fields" | "limit" | "newestFirst" | "split"> &
+  AggregationOptions;
 
 export interface FollowOptions extends SearchOptions {
   /** Goes on after the record that gave it. Select what the first call did, or nothing. */
@@ -110,7 +113,7 @@ const SELECTION = [
   "partition",
   "readCommitted",
 ] as const;
-const QUESTION = [
+const AGGREGATION = [
   "by",
   "zone",
   "groupBy",
@@ -122,8 +125,8 @@ const QUESTION = [
   "maxGroups",
   "maxParallel",
 ] as const;
-const SEARCH = ["start", "cursor", ...SELECTION, "onLost", "signal"] as const;
-const RANGE = ["start", "end", ...SELECTION, "newestFirst"] as const;
+const SEARCH = ["start", "cursor", ...SELECTION, "fields", "onLost", "signal"] as const;
+const RANGE = ["start", "end", ...SELECTION, "fields", "newestFirst"] as const;
 
 /** A connection to a server or an API Gateway. Make one, and keep it. */
 export class Tidemark {
@@ -285,10 +288,10 @@ export class Topic<V = unknown> {
 
   /** Aggregates what `read` would give, in groups. A large range runs in as many splits at once as the API allows. */
   async stats(given: StatsOptions = {}): Promise<Stats> {
-    const options = checkedOptions("stats", given, ["start", "end", ...SELECTION, ...QUESTION, "onLost", "signal"]);
+    const options = checkedOptions("stats", given, ["start", "end", ...SELECTION, ...AGGREGATION, "onLost", "signal"]);
     requireValues(given);
     const pages = (settings: PageSettings): Pages => new Pages(this.#http, this.#path, settings);
-    // The API reads these in the zone of the question.
+    // The API reads these in the time zone of the query.
     const [from, to] = options.zone ? [options.start, options.end].map(localText) : [];
     const range = rangeOf({ ...options, start: from ? undefined : options.start, end: to ? undefined : options.end });
     const query = this.#checked({ ...range, from: from ?? range.from, to: to ?? range.to });
@@ -465,6 +468,7 @@ function queryOf({
   filters,
   decimalMark,
   parse,
+  fields,
   partition,
   readCommitted = true,
 }: SearchOptions): Record<string, unknown> {
@@ -479,6 +483,7 @@ function queryOf({
     filters,
     decimal_mark: decimalMark,
     parse: listOf(parse),
+    fields: listOf(fields),
     partition,
     isolation_level: readCommitted ? "read_committed" : "read_uncommitted",
   };

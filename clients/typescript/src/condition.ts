@@ -104,7 +104,7 @@ export class Witness {
       return "is of a split, so it has seen only a part";
     }
     if (
-      (query.to ?? query.search ?? query.where ?? query.filters) !== undefined ||
+      (query.to ?? query.search ?? query.regex ?? query.exclude ?? query.where ?? query.filters) !== undefined ||
       query.isolation_level !== "read_committed"
     ) {
       return "must be committed, and have no end, search or filters";

@@ -35,7 +35,9 @@ export const ENDED = "ended";
 
 export const KEYS = ["key", "exact_key"];
 
-const NO_SEARCH = ["from", "to", "order", "isolation_level"];
+/** A read that resumes may change these. Without them, it keeps those of the cursor. */
+const CHANGEABLE = ["parse", "fields"];
+const NO_SEARCH = ["from", "to", "order", "isolation_level", ...CHANGEABLE];
 const OPTIONS: Record<string, string> = {
   from: "start",
   to: "end",
@@ -92,14 +94,15 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
   // A call may leave out each time, and the whole search.
   const search = (fields: Query): string[] => Object.keys(fields).filter((name) => !NO_SEARCH.includes(name));
   const others = [...new Set([...Object.keys(plain), ...(search(plain).length ? search(query) : [])])]
-    .filter((name) => !isSame(plain[name] ?? null, query[name] ?? null))
+    .filter((name) => !CHANGEABLE.includes(name) && !isSame(plain[name] ?? null, query[name] ?? null))
     .map((name) => OPTIONS[name] ?? name);
   if (others.length) {
     throw new TidemarkError(
       `The cursor is of a read that differs in: ${others.sort().join(", ")}. Select what that read did, or give no cursor.`,
     );
   }
-  return saved;
+  const changed = Object.entries(plain).filter(([name]) => CHANGEABLE.includes(name));
+  return { ...saved, query: { ...query, ...Object.fromEntries(changed) } };
 }
 
 /** Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records. */

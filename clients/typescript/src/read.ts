@@ -33,6 +33,8 @@ export interface Records<V = unknown> extends AsyncGenerator<TopicRecord<V>, voi
    * records may have times in the range, and is empty until the loop has begun.
    */
   readonly heldBack: ReadonlyMap<number, number>;
+  /** How many records the read has left out so far, because it could not parse them or compare their value. */
+  readonly uncompared: number;
 }
 
 type Settings = ReaderOptions & { form: Form; follows: boolean; limit?: number; split?: string };
@@ -55,6 +57,7 @@ export class Reader<V> {
   #state: "open" | "exhausted" | "closed" = "open";
   #hasLooped = false;
   #heldBack = new Map<number, number>();
+  #uncompared = 0;
 
   constructor(pages: Pages, start: Cursor, settings: Settings) {
     this.#pages = pages;
@@ -95,6 +98,7 @@ export class Reader<V> {
       [Symbol.asyncIterator]: { value: loop },
       cursor,
       heldBack,
+      uncompared: { get: () => this.#uncompared },
       ready: { value: ready },
     }) as Records<V>;
     witnesses.set(records, this.#witness);
@@ -158,6 +162,7 @@ export class Reader<V> {
       const [first, end] = [Math.max(from, unseenFrom(start, partition)), Math.min(to, unseenTo(start, partition))];
       this.#lose(partition, first, end, "were deleted before the read reached them");
     }
+    this.#uncompared += page.uncompared?.count ?? 0;
     checkUncompared(start, page);
     if (page.end_offsets) {
       this.#heldBack = heldBackOf(page);

@@ -61,6 +61,8 @@ export interface Fields {
   value: Payload;
   decoded_key?: { data?: unknown };
   decoded_value?: { data?: unknown };
+  /** The JSON of each field that the read has named. It is null if the value has no fields. */
+  fields?: Record<string, string> | null;
   delivery_count?: number;
   too_large?: boolean;
 }
@@ -278,6 +280,21 @@ export class TopicRecord<V = unknown> {
     return (this.#headers ??= this.#fields.headers
       .filter(({ name }) => name !== TEXT_HEADER.name)
       .map(({ name, value }) => [name, value === null ? null : fromBase64(value)]));
+  }
+
+  /** The fields that the read has named in `fields`, without the missing ones. Those of a log line are strings. */
+  get fields(): Record<string, unknown> {
+    const found = this.#fields.fields;
+    if (found === undefined) {
+      throw new TidemarkError(
+        `${this.place} came without fields. Name them in the option fields of the read.` +
+          " A record that is too large to fit into a response with its fields also comes without them.",
+      );
+    }
+    // Python's NaN is no JSON, and stays a string.
+    return Object.fromEntries(
+      Object.entries(found ?? {}).map(([name, json]) => [name, isJson(json) ? fromJson(json) : json]),
+    );
   }
 
   /** The mark of the replay that has sent the record. A later replay has a higher one. Undefined outside of replays. */

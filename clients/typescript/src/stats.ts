@@ -10,7 +10,7 @@ import type { ReaderOptions } from "./read.ts";
 import { planTokens } from "./splits.ts";
 
 /** Fields are named as in conditions. */
-export interface Question {
+export interface AggregationOptions {
   /** A unit, or a duration below a day, such as "10s", "5m" or "1h30m". */
   by?: "minute" | "hour" | "day" | "week" | "month" | "year" | `${number}${string}`;
   /** Such as "Europe/Oslo", for `by`, and for a `start` or `end` that names no zone. Without it, units and dates are in UTC. */
@@ -89,7 +89,7 @@ export class StatsRead {
   readonly #pages: (settings: PageSettings) => Pages;
   readonly #topic: string;
   readonly #query: Query;
-  readonly #options: Question & ReaderOptions;
+  readonly #options: AggregationOptions & ReaderOptions;
   readonly #fields: Record<"names" | keyof typeof KINDS, string[]>;
   readonly #percents: Map<string, number[]>;
   /** The kind and the field of each cell in a row. */
@@ -102,7 +102,7 @@ export class StatsRead {
     pages: (settings: PageSettings) => Pages,
     topic: string,
     query: Query,
-    options: Question & ReaderOptions,
+    options: AggregationOptions & ReaderOptions,
   ) {
     const { by, zone, digits, maxGroups = 100_000 } = options;
     this.#pages = pages;
@@ -182,8 +182,8 @@ export class StatsRead {
     }
   }
 
-  #add(answer: Page): Page {
-    const page = answer as StatsPage;
+  #add(response: Page): Page {
+    const page = response as StatsPage;
     this.#uncompared += page.uncompared?.count ?? 0;
     if (!this.#example || page.uncompared?.example.expected === "fields") this.#example = page.uncompared?.example;
     for (const [name, reason] of LOSSES) {
@@ -253,7 +253,7 @@ function fieldsOf(given: string | readonly string[] = []): string[] {
   return [...new Set([given].flat())];
 }
 
-function percentsOf(given: NonNullable<Question["percentiles"]>): Map<string, number[]> {
+function percentsOf(given: NonNullable<AggregationOptions["percentiles"]>): Map<string, number[]> {
   const isPercent = (percent: unknown): boolean => typeof percent === "number" && percent >= 0 && percent <= 100;
   const percents = new Map(Object.entries(given).map(([field, each]) => [field, [each].flat()]));
   if (

@@ -179,6 +179,7 @@ class Topic:
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
         parse: str | Sequence[str] | None = None,
+        fields: str | Sequence[str] | None = None,
         partition: int = _ALL,
         newest_first: bool = False,
         limit: int | None = None,
@@ -193,6 +194,7 @@ class Topic:
         `where` has conditions as the command takes them, such as "city=Oslo and sum>100".
         `regex` works like `search`, in the syntax of RE2. `exclude` leaves out what `search` would find.
         `parse` gives the formats of values that are not JSON, such as "json" or "<_> job <name> took <ms> ms".
+        `fields` names what each record has in its `fields`, such as ["level", "lambda.request_id"], or "*" for all.
         `decimal_mark` says how conditions read texts: "point" for 1,200.5, or "comma" for 1.200,5.
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         With the `cursor` of an earlier read, it goes on from there to the present end. Select what that read did, or nothing.
@@ -203,7 +205,7 @@ class Topic:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
         keys = self._keys(key, exact_key)
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
-        query |= _text_options(regex, exclude, parse)
+        query |= _text_options(regex, exclude, parse, fields)
         query |= _end_and_order(end, newest_first)
         if _is_given(split=split):
             _refuse_beside_a_split(query, cursor)
@@ -232,6 +234,7 @@ class Topic:
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
         parse: str | Sequence[str] | None = None,
+        fields: str | Sequence[str] | None = None,
         partition: int = _ALL,
         newest_first: bool = False,
         read_committed: bool = True,
@@ -239,7 +242,7 @@ class Topic:
         """Cuts what `read` would give now into parts. Each is a text for `read(split=…)`, in any thread or process."""
         keys = self._keys(key, exact_key)
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
-        query |= _text_options(regex, exclude, parse)
+        query |= _text_options(regex, exclude, parse, fields)
         return find_splits(Pages(self._http, self._path), self.name, query | _end_and_order(end, newest_first))
 
     def stats(
@@ -311,6 +314,7 @@ class Topic:
         filters: Filters = _ALL,
         decimal_mark: Literal["point", "comma"] | None = None,
         parse: str | Sequence[str] | None = None,
+        fields: str | Sequence[str] | None = None,
         partition: int = _ALL,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
@@ -327,7 +331,7 @@ class Topic:
         keys = self._keys(key, exact_key)
         token = "latest" if start == "latest" else None
         query = _query(None if token else start, search, keys, where, filters, decimal_mark, partition, read_committed)
-        query |= _text_options(regex, exclude, parse)
+        query |= _text_options(regex, exclude, parse, fields)
         first = Cursor(self.name, query, token, {}, True)
         if cursor:
             first = parse_cursor(self.name, cursor, _fixed(query, start, None))
@@ -424,9 +428,18 @@ def _refuse_beside_a_split(query: dict[str, Any], cursor: str | bytes | None) ->
         raise ValueError(f"A split has its own selection. Give {', '.join(given)} to splits, and not to read.")
 
 
-def _text_options(regex: str, exclude: str | Sequence[str], parse: str | Sequence[str] | None) -> dict[str, Any]:
+def _text_options(
+    regex: str,
+    exclude: str | Sequence[str],
+    parse: str | Sequence[str] | None,
+    fields: str | Sequence[str] | None = None,
+) -> dict[str, Any]:
     options: dict[str, Any] = {"regex": regex} if _is_given(regex=regex) else {}
-    lists = {"exclude": exclude if _is_given(exclude=exclude) else (), "parse": () if parse is None else parse}
+    lists = {
+        "exclude": exclude if _is_given(exclude=exclude) else (),
+        "parse": () if parse is None else parse,
+        "fields": () if fields is None else fields,
+    }
     for name, given in lists.items():
         if texts := [given] if isinstance(given, str) else list(given):
             options[name] = texts

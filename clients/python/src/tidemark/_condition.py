@@ -80,7 +80,8 @@ class Witness:
             return f"is of {self._start.topic}, not of {target.topic}"
         if self._is_split:
             return "is of a split, so it has seen only a part"
-        if query.keys() & {"to", "search", "where", "filters"} or query["isolation_level"] != "read_committed":
+        selects_a_part = query.keys() & {"to", "search", "regex", "exclude", "where", "filters"}
+        if selects_a_part or query["isolation_level"] != "read_committed":
             return "must be committed, and have no end, search or filters"
         if self._start.is_backward and not self._start.caught_up:
             return "goes back from a cursor, so it has not seen the newest records. Give the first read"

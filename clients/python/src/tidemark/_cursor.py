@@ -14,6 +14,8 @@ KEYS = ("key", "exact_key")
 ENDED = "ended"
 # The options that set these fields of the API. Each other field belongs to the search.
 OPTIONS = {"from": "start", "to": "end", "order": "newest_first", "isolation_level": "read_committed"}
+# A read that resumes may change these. Without them, it keeps those of the cursor.
+_CHANGEABLE = ("parse", "fields")
 
 
 class Cursor(NamedTuple):
@@ -83,13 +85,15 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
             else "The cursor goes forwards, so its read is not newest first. Leave out one of them."
         )
     plain = json.loads(to_json(asked))
+    changed = {name: plain.pop(name) for name in _CHANGEABLE if name in plain}
+    search = cursor.query.keys() - OPTIONS.keys() - set(_CHANGEABLE)
     # A call may leave out each time, and the whole search.
-    names = {*plain, *(cursor.query.keys() - OPTIONS.keys() if plain.keys() - OPTIONS.keys() else ())}
+    names = {*plain, *(search if plain.keys() - OPTIONS.keys() else ())}
     if others := sorted(OPTIONS.get(name, name) for name in names if plain.get(name) != cursor.query.get(name)):
         raise TidemarkError(
             f"The cursor is of a read that differs in: {', '.join(others)}. Select what that read did, or give no cursor."
         )
-    return cursor
+    return cursor._replace(query=cursor.query | changed)
 
 
 def _with_ends(start: Cursor, page: dict[str, Any]) -> Cursor:

@@ -42,6 +42,7 @@ class Records(Iterator[TopicRecord]):
         self._skipped = 0
         self._pages_with_records = 0
         self._held_back: dict[int, int] = {}
+        self._uncompared = 0
         self._witness = Witness(start, pages.is_split)
         # The cursors of the page, and how many of its records are done. Other threads get both in one step.
         self._place: tuple[PageCursors | None, int] = (None, 0)
@@ -63,6 +64,11 @@ class Records(Iterator[TopicRecord]):
         It has only those whose records may have times in the range, and is empty until the loop has begun.
         """
         return dict(self._held_back)
+
+    @property
+    def uncompared(self) -> int:
+        """How many records the read has left out so far, because it could not parse them or compare their value."""
+        return self._uncompared
 
     def close(self) -> None:
         """Ends the loop, and a request that is running."""
@@ -149,6 +155,7 @@ class Records(Iterator[TopicRecord]):
             start, end = self._start.unseen(lost["partition_id"], lost["from_offset"], lost["to_offset"])
             self._lose(lost["partition_id"], start, end, "were deleted before the read reached them")
         if "uncompared" in self._page:
+            self._uncompared += self._page["uncompared"]["count"]
             _check_uncompared(self._start, self._page["uncompared"])
         if "end_offsets" in self._page:
             self._held_back = held_back_of(self._page)

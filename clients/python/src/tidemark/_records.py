@@ -254,6 +254,16 @@ class TopicRecord:
         return self._headers
 
     @property
+    def fields(self) -> dict[str, Any]:
+        """The fields that the read has named in `fields`, without the missing ones. Those of a log line are strings."""
+        if "fields" not in self._fields:
+            raise TidemarkError(
+                f"{self._place()} came without fields. Name them in the option fields of the read."
+                " A record that is too large to fit into a response with its fields also comes without them."
+            )
+        return {name: json.loads(text) for name, text in (self._fields["fields"] or {}).items()}
+
+    @property
     def delivery_count(self) -> int | None:
         """How often a queue has delivered the record, this time included. None outside of queues."""
         return self._fields.get("delivery_count")

@@ -196,6 +196,10 @@ class Records(AsyncIterator[TopicRecord]):
     def held_back(self) -> dict[int, int]:
         return self._beginning.result().held_back if self._beginning.done() else {}
 
+    @property
+    def uncompared(self) -> int:
+        return self._beginning.result().uncompared if self._beginning.done() else 0
+
     async def aclose(self) -> None:
         self.__del__()
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,9 @@ record Cursor(
 
     /** The token of a read backwards that has nothing left. */
     private static final Optional<String> ENDED = Optional.of("ended");
+
+    /** A read that resumes may change these. Without them, it keeps those of the cursor. */
+    private static final List<String> CHANGEABLE = List.of("parse", "fields");
 
     static Cursor first(String topic, ObjectNode query, boolean atLatest) {
         return new Cursor(topic, query, atLatest ? LATEST : Optional.empty(), Map.of(), true, Optional.empty());
@@ -106,12 +110,13 @@ record Cursor(
      */
     void requireSelection(ObjectNode asked) {
         Predicate<String> isSearch =
-                name -> !Set.of("from", "to", "order", "isolation_level").contains(name);
+                name -> !Set.of("from", "to", "order", "isolation_level").contains(name) && !CHANGEABLE.contains(name);
         boolean hasSearch =
                 asked.propertyStream().anyMatch(field -> !field.getValue().isNull() && isSearch.test(field.getKey()));
         String others = Stream.concat(asked.propertyStream(), query.propertyStream())
                 .map(Map.Entry::getKey)
                 .distinct()
+                .filter(name -> !CHANGEABLE.contains(name))
                 .filter(name -> asked.hasNonNull(name) || (hasSearch && isSearch.test(name) && query.hasNonNull(name)))
                 .filter(name -> !asked.path(name).equals(Cursor::compare, query.path(name)))
                 .map(Splits::optionOf)
@@ -121,6 +126,12 @@ record Cursor(
             throw new TidemarkException("The cursor is of a read that differs in: " + others
                     + ". Select what that read did, or give no cursor.");
         }
+    }
+
+    /** Returns this cursor with the formats and the fields that a later call names. */
+    Cursor withChangesOf(ObjectNode asked) {
+        ObjectNode changed = query.deepCopy().setAll(asked.deepCopy().retain(CHANGEABLE));
+        return new Cursor(topic, changed, token, seen, isCaughtUp, topicId);
     }
 
     /** Languages spell the same number in different ways. */

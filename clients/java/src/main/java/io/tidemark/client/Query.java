@@ -127,6 +127,11 @@ public final class Query {
         return withAll("parse", formats);
     }
 
+    /** @param names what {@link TopicRecord#fields} has, such as "level" and "lambda.request_id", or "*" for all */
+    public Query fields(String... names) {
+        return withAll("fields", names);
+    }
+
     private Query withAll(String list, String... texts) {
         return with(copy -> Stream.of(given(texts, list))
                 .forEach(text -> copy.selection.withArrayProperty(list).add(given(text, list))));
@@ -376,7 +381,7 @@ public final class Query {
                             : "The cursor goes forwards, so its read is not newest first. Leave out one of them.");
         }
         saved.requireSelection(asked.without(moving));
-        return saved;
+        return saved.withChangesOf(asked);
     }
 
     long maxRecords() {

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
+import io.tidemark.client.page.UncomparedSum;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Reads a time range page by page, or follows a topic. Other threads may only close it, or ask for its position. */
@@ -33,6 +35,7 @@ final class Reader implements Iterator<TopicRecord> {
 
     private int pagesWithRecords;
     private volatile Map<Integer, Long> heldBack = Map.of();
+    private final AtomicLong uncompared = new AtomicLong();
 
     private record Current(Cursor start, Page page, PageCursors cursors) {}
 
@@ -64,6 +67,10 @@ final class Reader implements Iterator<TopicRecord> {
 
     Map<Integer, Long> heldBack() {
         return heldBack;
+    }
+
+    long uncompared() {
+        return uncompared.get();
     }
 
     Witness witness() {
@@ -165,6 +172,7 @@ final class Reader implements Iterator<TopicRecord> {
             long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
+        uncompared.addAndGet(UncomparedSum.of(fetched.fields()).count());
         Warnings.ifUncompared(start, fetched.fields().path("uncompared"));
         if (fetched.fields().has("end_offsets")) {
             heldBack = fetched.heldBack();

@@ -55,6 +55,11 @@ public final class Records implements Iterable<TopicRecord>, AutoCloseable {
         return latest.heldBack();
     }
 
+    /** Returns how many records the latest loop has left out so far, because it could not parse or compare them. */
+    public long uncompared() {
+        return latest.uncompared();
+    }
+
     /** Ends the latest loop, and its request. Any thread may call it. */
     @Override
     public void close() {

@@ -220,6 +220,9 @@ public final class Topic {
     /** Adds up the records of the query in groups. A large range runs in as many splits at once as the API allows. */
     public Stats stats(Query query) {
         query.requireWhole("stats");
+        if (query.has("fields")) {
+            throw new IllegalArgumentException("stats takes no fields. Name them in groupBy, numbers or last.");
+        }
         StatsRead.Caller caller = new StatsRead.Caller() {
             @Override
             public RuntimeException overLimit(MergeLimits.Excess excess) {

@@ -10,6 +10,7 @@ import io.tidemark.client.page.ReadRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -176,6 +177,20 @@ public final class TopicRecord {
                 .map(header -> Map.entry(
                         header.path("name").asText(),
                         Optional.ofNullable(header.path("value").textValue()).map(Base64.getDecoder()::decode)));
+    }
+
+    /** Returns what {@link Query#fields} has named, without missing fields. Those of a log line are strings. */
+    public Map<String, JsonNode> fields() {
+        if (fields.fields().isMissingNode()) {
+            throw new TidemarkException(place() + " came without fields. Name them with Query.fields."
+                    + " A record that is too large to fit into a response with its fields also comes without them.");
+        }
+        Map<String, JsonNode> found = new LinkedHashMap<>();
+        // Python's NaN is no JSON, and stays a string.
+        fields.fields()
+                .forEachEntry(
+                        (name, json) -> found.put(name, parse(json.asText()).orElse(json)));
+        return found;
     }
 
     /** Returns how often a queue has delivered the record, this time included. */

@@ -87,7 +87,8 @@ final class Witness implements Condition.Basis {
         require(start.topic().equals(target.topic()), "is of " + start.topic() + ", not of " + target.topic());
         require(!isSplit, "is of a split, so it has seen only a part");
         require(
-                Stream.of("to", "search", "contains", "where", "filters").noneMatch(query::hasNonNull)
+                Stream.of("to", "search", "regex", "exclude", "contains", "where", "filters")
+                                .noneMatch(query::hasNonNull)
                         && query.path("isolation_level").asText().equals("read_committed"),
                 "must be committed, and have no end, search or filters");
         require(
